@@ -22,8 +22,6 @@ const ERROR_SHARE = 0.02;
  * @type {{pattern: RegExp, title: string, command?: string}[]}
  */
 const PROBLEMS = [
-    { pattern: /^OPEN:/, title: "Access control is not enforced", command: "store access mode enforce" },
-    { pattern: /^NOT ENCRYPTED:/, title: "Connections are not encrypted" },
     { pattern: /^catching up/, title: "Still catching up", command: "store member list" },
     { pattern: /^clock/, title: "The clocks differ", command: "date -u" },
     { pattern: /^disk: a sync has not/, title: "The disk hangs", command: "store status" },

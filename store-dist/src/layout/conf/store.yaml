@@ -6,7 +6,7 @@ node:
   name: n1
   data: /var/lib/store
 
-# Open the ports to the network only together with TLS and access control.
+# An address other than loopback needs the sections access and tls below.
 client:
   listen: 127.0.0.1:7400
 #  advertise: 10.0.0.1:7400
@@ -23,6 +23,10 @@ raft:
 #    - n1=10.0.0.1:7401/10.0.0.1:7400
 #    - n2=10.0.0.2:7401/10.0.0.2:7400
 #    - n3=10.0.0.3:7401/10.0.0.3:7400
+
+# The first password of the administrator root. Remove this once the cluster runs.
+#access:
+#  root-password-file: /etc/store/root.password
 
 #tls:
 #  mode: require

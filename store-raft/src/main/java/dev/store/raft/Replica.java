@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +94,9 @@ public interface Replica extends AutoCloseable {
      * @param check returns null if the command is admitted immediately
      */
     default void guard(Function<Command, @Nullable CompletableFuture<Void>> check) {}
+
+    /** Makes {@link #info} report that the member is not ready while a condition holds. Call this before serving. */
+    default void holdReadiness(BooleanSupplier held) {}
 
     /** Registers the listener for commands proposed here that access control denied in observe mode. Call it before serving. */
     default void onObservedDenial(BiConsumer<Command, Failure> listener) {}

@@ -87,9 +87,10 @@ public record ReplicaOptions(
      */
     public Optional<String> loneFounding() {
         return initialMembers.size() == 1 && founding.equals(FoundingPolicy.DEFAULT)
-                ? Optional.of("member \"" + self.name()
-                        + "\" lists no other member in cluster.members, so it would found a second, empty cluster if it ever started"
-                        + " without its data. Restart it with cluster.founding: never, or with all members in cluster.members")
+                ? Optional.of(
+                        "member \"" + self.name()
+                                + "\" lists no other member in cluster.members, so it would found a second, empty cluster if it ever started"
+                                + " without its data. Restart it with cluster.founding: never, or with all members in cluster.members")
                 : Optional.empty();
     }
 

@@ -8,6 +8,7 @@ import dev.store.raft.consensus.FatalHandler;
 import dev.store.server.core.access.Accounts;
 import dev.store.server.core.admission.LoadMonitor;
 import dev.store.server.core.auth.Authorizer;
+import dev.store.server.core.auth.NetworkExposure;
 import dev.store.server.core.auth.ObservedDenials;
 import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.concurrent.RetentionClock;
@@ -45,12 +46,15 @@ import dev.store.server.core.records.Records;
 import dev.store.server.core.snapshot.SnapshotStreams;
 import dev.store.server.core.tls.NodeTls;
 import dev.store.server.process.node.BuiltInModules;
+import dev.store.server.process.node.ExposureGuard;
 import dev.store.server.process.node.NodeHttp;
 import dev.store.server.process.node.NodeTracing;
 import dev.store.server.process.node.RatisStarter;
 import dev.store.server.process.node.ReplicaStarter;
 import dev.store.server.process.node.WarmUp;
+import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.process.runtime.ServerVersion;
+import dev.store.server.process.runtime.StartFailure;
 import dev.store.server.service.maintenance.compaction.AutoCompaction;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.ServerSettings;
@@ -94,7 +98,8 @@ public final class StoreServer implements AutoCloseable {
             GrpcMembers members,
             Replica replica,
             RecordFeed feed,
-            List<ServerModule> modules)
+            List<ServerModule> modules,
+            ExposureGuard exposureGuard)
             throws IOException {
         this.settings = settings;
         this.threads = threads;
@@ -103,15 +108,14 @@ public final class StoreServer implements AutoCloseable {
         this.feed = feed;
         this.modules = modules;
         reads = new ReadPool(settings.limits().readThreads(), settings.limits().readQueue());
-        Authorizer authorizer =
-                Authorizer.of(replica, settings.access().rootPassword().isPresent());
+        Authorizer authorizer = Authorizer.of(replica, exposureGuard.exposure());
         grpc = new GrpcPort(
                         settings.client(),
                         threads.eventLoops(),
                         settings.limits().requestBytes(),
                         authorizer)
                 .enableTriage(threads)
-                .check(new ReadinessInterceptor(replica::info))
+                .check(new ReadinessInterceptor(replica::info, exposureGuard::deniesAll))
                 .checkMembers(members.guard());
         grpc.check(new SubscriptionInterceptor(grpc::workClass, replica::isLeftBehind));
         NodeTls tls = members.tls();
@@ -119,7 +123,8 @@ public final class StoreServer implements AutoCloseable {
             grpc.enableTls(tls);
         }
         grpc.addInternal(new PeerCallbackService(members.guard()))
-                .checkMembers(new PeerCallbackAuthenticator(() -> needsPeerCallback(authorizer), this::member));
+                .checkMembers(new PeerCallbackAuthenticator(
+                        () -> needsPeerCallback(authorizer) && !exposureGuard.looksOpen(), this::member));
         context = context(authorizer, statusReporter());
         HttpPort routes = new HttpPort(grpc, () -> replica.info().ready(), tls).allowHosts(AllowedHosts.of(settings));
         routes.add(metrics(context, tls));
@@ -220,6 +225,10 @@ public final class StoreServer implements AutoCloseable {
      */
     public static StoreServer start(ServerSettings settings, FatalHandler fatal, List<ServerModule> more)
             throws IOException {
+        NetworkExposure exposure = NetworkExposure.of(settings);
+        exposure.plaintextRefusal().ifPresent(reason -> {
+            throw new StartFailure(ExitCode.BAD_SETTINGS, reason);
+        });
         NodeTls tls = NodeTls.open(
                 settings.tls(), settings.node().name(), settings.access().svidAuthorities());
         NodeThreads threads = new NodeThreads();
@@ -244,7 +253,10 @@ public final class StoreServer implements AutoCloseable {
         try {
             replica = starter.start(settings, members);
             MemberSecret.save(settings.node().data(), secret);
-            return new StoreServer(settings, threads, members, replica, feed, modules);
+            ExposureGuard guard = new ExposureGuard(exposure, replica, fatal);
+            replica.holdReadiness(guard::looksOpen);
+            threads.every(ExposureGuard.INTERVAL, "exposure", guard);
+            return new StoreServer(settings, threads, members, replica, feed, modules, guard);
         } catch (IOException | RuntimeException e) {
             if (replica != null) {
                 replica.close();

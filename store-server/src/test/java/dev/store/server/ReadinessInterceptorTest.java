@@ -86,8 +86,10 @@ class ReadinessInterceptorTest {
     void aFoundingMemberWithoutStateListsTheMembers() {
         MemberAddress one = new MemberAddress(1, "n1", "127.0.0.1:1", "127.0.0.1:2", false);
         MemberAddress two = new MemberAddress(2, "n2", "127.0.0.1:3", "127.0.0.1:4", false);
-        ReadinessInterceptor interceptor = new ReadinessInterceptor(() -> new ReplicaInfo(
-                1, 1, "n1", MemberRole.MEMBER_ROLE_FOLLOWER, 3, null, 0, -1, -1, false, List.of(one, two)));
+        ReadinessInterceptor interceptor = new ReadinessInterceptor(
+                () -> new ReplicaInfo(
+                        1, 1, "n1", MemberRole.MEMBER_ROLE_FOLLOWER, 3, null, 0, -1, -1, false, List.of(one, two)),
+                () -> false);
         List<String> admitted = new ArrayList<>();
 
         call(interceptor, ClusterGrpc.getMembersMethod(), admitted);
@@ -100,14 +102,27 @@ class ReadinessInterceptorTest {
     @Test
     void aMemberWithStateAcceptsCallsWithoutALeader() {
         AtomicLong applied = new AtomicLong(-1);
-        ReadinessInterceptor interceptor = new ReadinessInterceptor(() -> new ReplicaInfo(
-                1, 1, "n1", MemberRole.MEMBER_ROLE_FOLLOWER, 3, null, 0, applied.get(), -1, false, List.of()));
+        ReadinessInterceptor interceptor = new ReadinessInterceptor(
+                () -> new ReplicaInfo(
+                        1, 1, "n1", MemberRole.MEMBER_ROLE_FOLLOWER, 3, null, 0, applied.get(), -1, false, List.of()),
+                () -> false);
         List<String> admitted = new ArrayList<>();
 
         applied.set(7);
         call(interceptor, KVGrpc.getGetMethod(), admitted);
 
         assertThat(admitted).containsExactly("store.v1.KV/Get");
+    }
+
+    @Test
+    void aMemberThatLacksAccessControlSendsItsClientsToOtherMembers() {
+        ReadinessInterceptor interceptor = new ReadinessInterceptor(
+                () -> new ReplicaInfo(1, 1, "n1", MemberRole.MEMBER_ROLE_FOLLOWER, 3, null, 0, 7, 7, false, List.of()),
+                () -> true);
+
+        assertThatThrownBy(() -> call(interceptor, KVGrpc.getGetMethod(), new ArrayList<>()))
+                .isInstanceOfSatisfying(
+                        StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NOT_READY));
     }
 
     private static <Q, A> void call(

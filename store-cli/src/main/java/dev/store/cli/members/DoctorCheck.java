@@ -13,10 +13,9 @@ enum DoctorCheck {
     DISK("^disk", "Give the data directory its own local SSD, with twice the size of the data plus 2 GiB."),
     CLOCKS("^clock:", "Synchronize the clocks with NTP."),
     CERTIFICATES(
-            "^(certificate of|tls\\.|NOT ENCRYPTED|proxies keep)",
-            "Set up or renew the certificates as in docs/operations/tls.md."),
+            "^(certificate of|tls\\.|proxies keep)", "Set up or renew the certificates as in docs/operations/tls.md."),
     ACCESS(
-            "^(OPEN:|every reader can abort|the keys of identity provider)",
+            "^(every reader can abort|the keys of identity provider)",
             "Correct the access configuration as in docs/operations/security.md."),
     BACKUPS("^backup:", "Correct the cause, and then run `store backup verify`."),
     MEMORY("^memory for", "Raise the heap on all members, or delete data that is no longer needed."),

@@ -10,6 +10,7 @@ import dev.store.raft.HeapScale;
 import dev.store.raft.LeaderContact;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.Replica;
+import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaHealth;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaOptions;
@@ -42,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -57,6 +59,7 @@ public final class RatisReplica implements Replica {
     private final MemberCalls served;
     private final ReadYourWrites readYourWrites;
     private volatile Function<Command, @Nullable CompletableFuture<Void>> check = command -> null;
+    private volatile BooleanSupplier held = () -> false;
 
     private RatisReplica(ReplicaOptions options, ReplicaCore core, Duration timeout) {
         this.options = options;
@@ -87,7 +90,12 @@ public final class RatisReplica implements Replica {
 
     @Override
     public ReplicaInfo info() {
-        return core.status().info();
+        return core.status().info(held.getAsBoolean());
+    }
+
+    @Override
+    public void holdReadiness(BooleanSupplier condition) {
+        held = condition;
     }
 
     @Override

@@ -117,6 +117,11 @@ final class ReplicaStatus {
     }
 
     ReplicaInfo info() {
+        return info(false);
+    }
+
+    /** @param held whether the server has a reason of its own not to be ready */
+    ReplicaInfo info(boolean held) {
         RaftServer.Division division = raft.division();
         DivisionInfo info = division.getInfo();
         boolean leading = leadership.leading();
@@ -133,7 +138,7 @@ final class ReplicaStatus {
                 applied.revision(),
                 applied.index(),
                 Math.max(division.getRaftLog().getLastCommittedIndex(), progress.committedElsewhere()),
-                admitted && keepsUp && progress.keepsUp() && (leading || other != null),
+                !held && admitted && keepsUp && progress.keepsUp() && (leading || other != null),
                 members(division));
     }
 

@@ -152,6 +152,9 @@ public final class NodeProcess implements FatalHandler {
 
     @Override
     public void fatal(String reason, @Nullable Throwable cause) {
+        if (cause instanceof StartFailure refusal) {
+            halt(refusal.exitCode(), reason, null);
+        }
         halt(reason, cause);
     }
 

@@ -14,8 +14,9 @@ import java.time.Duration;
  * @param data its data directory
  * @param shutdownTimeout the maximum duration of a graceful shutdown
  * @param warmUp whether the process warms up its request path after a start
+ * @param insecureNetwork whether other machines may reach the node without TLS or access control
  */
-public record NodeSettings(String name, Path data, Duration shutdownTimeout, boolean warmUp) {
+public record NodeSettings(String name, Path data, Duration shutdownTimeout, boolean warmUp, boolean insecureNetwork) {
     static final SettingsSection SECTION = new SettingsSection("node");
     static final Setting<String> NAME = SECTION.setting(
             "name",
@@ -37,13 +38,24 @@ public record NodeSettings(String name, Path data, Duration shutdownTimeout, boo
             SettingType.SWITCH,
             "true",
             "Once the node is ready, run requests on scratch data and write empty log entries, so that the first real requests are fast.");
+    private static final Setting<Boolean> INSECURE_NETWORK = SECTION.setting(
+            "insecure-network",
+            SettingType.SWITCH,
+            "false",
+            "Listen on addresses other than loopback without tls.mode: require and enforced access control. Any machine that"
+                    + " reaches the node may then read and change all data. Use it only on a trusted network, or while you enable them.");
 
-    /** The released form without {@code warmUp}, which gets its default. */
+    /** The released form without the later settings, which get their defaults. */
     public NodeSettings(String name, Path data, Duration shutdownTimeout) {
-        this(name, data, shutdownTimeout, true);
+        this(name, data, shutdownTimeout, true, false);
     }
 
     NodeSettings(SettingValues values) {
-        this(values.get(NAME), values.get(DATA), values.get(SHUTDOWN_TIMEOUT), values.get(WARM_UP));
+        this(
+                values.get(NAME),
+                values.get(DATA),
+                values.get(SHUTDOWN_TIMEOUT),
+                values.get(WARM_UP),
+                values.get(INSECURE_NETWORK));
     }
 }

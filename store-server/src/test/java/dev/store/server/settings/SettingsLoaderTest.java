@@ -108,7 +108,7 @@ public class SettingsLoaderTest {
         ServerSettings settings = load(Map.of(), Map.of());
 
         assertThat(settings.node())
-                .isEqualTo(new NodeSettings("n1", Path.of("store-data"), Duration.ofSeconds(15), true));
+                .isEqualTo(new NodeSettings("n1", Path.of("store-data"), Duration.ofSeconds(15), true, false));
         assertThat(settings.client())
                 .isEqualTo(new ClientSettings(
                         new Endpoint("127.0.0.1", 7400),
@@ -149,7 +149,7 @@ public class SettingsLoaderTest {
         InitialMember b = new InitialMember("b", new Endpoint("b.example", 2), new Endpoint("b.example", 1));
         assertThat(settings)
                 .isEqualTo(new ServerSettings(
-                        new NodeSettings("a", Path.of("/var/lib/store"), Duration.ofMinutes(1), true),
+                        new NodeSettings("a", Path.of("/var/lib/store"), Duration.ofMinutes(1), true, false),
                         new ClientSettings(
                                 new Endpoint("0.0.0.0", 1),
                                 client,

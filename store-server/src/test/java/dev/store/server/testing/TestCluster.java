@@ -158,8 +158,16 @@ public final class TestCluster implements AutoCloseable {
 
     /** Restarts a stopped node on its data. */
     public void restart(Node node) throws IOException {
+        restart(node, Map.of());
+    }
+
+    /** Restarts a stopped node on its data, with further settings. */
+    public void restart(Node node, Map<String, String> more) throws IOException {
         disrupted = true;
-        startNode(node, Map.of("cluster.members", memberList()));
+        node.fatal = null;
+        Map<String, String> all = new LinkedHashMap<>(more);
+        all.put("cluster.members", memberList());
+        startNode(node, all);
     }
 
     /** Stops a node, and restarts it on its data at new addresses. */
@@ -303,13 +311,13 @@ public final class TestCluster implements AutoCloseable {
                 .orElse(null);
     }
 
-    private void startNode(Node node, Map<String, String> membership) throws IOException {
+    private void startNode(Node node, Map<String, String> own) throws IOException {
         // Its default HTTP and DNS ports may belong to another node.
         Map<String, String> flags = new LinkedHashMap<>(Map.of("http.listen", "", "dns.listen", ""));
         // Limits how long a leader without a majority waits for a leadership transfer.
         flags.put("node.shutdown-timeout", "2s");
         flags.putAll(settings);
-        flags.putAll(membership);
+        flags.putAll(own);
         flags.replaceAll((name, value) -> value.replace(NODE_NAME, node.name));
         if (OWN_PORT.equals(flags.get("dns.listen"))) {
             node.dnsPort = node.dnsPort == 0 ? freePort() : node.dnsPort;

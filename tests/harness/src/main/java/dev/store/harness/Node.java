@@ -66,6 +66,10 @@ public final class Node implements AutoCloseable {
         settings.put("zookeeper.listen", zookeeperEndpoint());
         settings.put("client.advertise", memberClientEndpoint());
         settings.put("raft.advertise", memberRaftEndpoint());
+        if (!address.launch().isEmpty()) {
+            // The address is in a network namespace of the harness.
+            settings.put("node.insecure-network", "true");
+        }
     }
 
     /** Changes the node's address from its next start on. The node keeps its data. */

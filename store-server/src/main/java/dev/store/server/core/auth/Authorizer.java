@@ -48,6 +48,7 @@ public final class Authorizer {
     private final Supplier<AccessTable> access;
     private final Supplier<CompletableFuture<?>> catchUp;
     private final LongSupplier clockMs;
+    private final NetworkExposure exposure;
     private final Authenticator authenticator;
     private final List<DenialListener> observers = new CopyOnWriteArrayList<>();
     private volatile @Nullable AuditRecorder recorder;
@@ -104,38 +105,44 @@ public final class Authorizer {
     }
 
     Authorizer(Supplier<AccessTable> access, Supplier<CompletableFuture<?>> catchUp, LongSupplier clockMs) {
+        this(access, catchUp, clockMs, NetworkExposure.NONE);
+    }
+
+    private Authorizer(
+            Supplier<AccessTable> access,
+            Supplier<CompletableFuture<?>> catchUp,
+            LongSupplier clockMs,
+            NetworkExposure exposure) {
+        this.exposure = exposure;
         this.access = access;
         this.catchUp = catchUp;
         this.clockMs = clockMs;
         this.authenticator = new Authenticator(access, clockMs);
     }
 
-    /** Creates the authorizer of a member. */
+    /** Creates the authorizer of a member that listens on loopback only. */
     public static Authorizer of(Replica replica) {
-        return of(replica, false);
+        return of(replica, NetworkExposure.NONE);
     }
 
-    /**
-     * Creates the authorizer of a member.
-     *
-     * @param enforceByDefault whether to enforce access control, without any users, as long as the member's state has no mode: in
-     *     a new cluster, and while an empty member catches up
-     */
-    public static Authorizer of(Replica replica, boolean enforceByDefault) {
-        AccessTable empty =
-                enforceByDefault ? AccessTable.empty().with(AccessMode.ACCESS_MODE_ENFORCE) : AccessTable.empty();
+    /** Creates the authorizer of a member. Where its state would admit too much, it enforces access control without any users. */
+    public static Authorizer of(Replica replica, NetworkExposure exposure) {
+        AccessTable closed = AccessTable.empty().with(AccessMode.ACCESS_MODE_ENFORCE);
+        AccessTable empty = exposure.deniesAll(AccessTable.empty()) ? closed : AccessTable.empty();
+        Supplier<AccessTable> access = () -> {
+            try {
+                AccessTable table = replica.access();
+                return exposure.deniesAll(table) ? closed : table;
+            } catch (StoreException e) {
+                // A member that is still joining has no data, and serves only its own status.
+                return empty;
+            }
+        };
         return new Authorizer(
-                () -> {
-                    try {
-                        AccessTable table = replica.access();
-                        return enforceByDefault && !table.isModeSet() ? empty : table;
-                    } catch (StoreException e) {
-                        // A member that is still joining has no data, and serves only its own status.
-                        return empty;
-                    }
-                },
+                access,
                 () -> replica.fresh(ReadOptions.getDefaultInstance(), CATCH_UP),
-                System::currentTimeMillis);
+                System::currentTimeMillis,
+                exposure);
     }
 
     /** Creates an authorizer with access control off and no users. */
@@ -336,6 +343,11 @@ public final class Authorizer {
             deny(table(), from, method, e);
             return Identity.ANONYMOUS;
         }
+    }
+
+    /** The ports of this member that other machines can reach. */
+    public NetworkExposure exposure() {
+        return exposure;
     }
 
     /** Whether access control is off. */

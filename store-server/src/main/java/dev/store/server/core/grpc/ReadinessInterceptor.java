@@ -9,6 +9,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -25,12 +26,15 @@ public final class ReadinessInterceptor implements ServerInterceptor {
     private static final String ALWAYS_PREFIX = "grpc.";
 
     private final Supplier<ReplicaInfo> replica;
+    private final BooleanSupplier lacksAccessControl;
     private volatile boolean open;
 
     /**
      * @param replica supplies the status of the replica, which has just been started
+     * @param lacksAccessControl whether that state lacks the access control that the node's settings require
      */
-    public ReadinessInterceptor(Supplier<ReplicaInfo> replica) {
+    public ReadinessInterceptor(Supplier<ReplicaInfo> replica, BooleanSupplier lacksAccessControl) {
+        this.lacksAccessControl = lacksAccessControl;
         this.replica = replica;
         this.open = replica.get().appliedIndex() >= 0;
     }
@@ -46,6 +50,12 @@ public final class ReadinessInterceptor implements ServerInterceptor {
             if (!open && !isKnownMemberList(call.getMethodDescriptor(), info)) {
                 throw new StoreException(ErrorCode.NOT_READY, notReadyReason(info));
             }
+        }
+        if (lacksAccessControl.getAsBoolean()
+                && !isNodeStatusMethod(call.getMethodDescriptor().getFullMethodName())) {
+            throw new StoreException(
+                    ErrorCode.NOT_READY,
+                    "member \"" + replica.get().name() + "\" serves no client until access control is enforced");
         }
         return next.startCall(call, headers);
     }

@@ -9,44 +9,27 @@ import dev.store.server.core.module.ServerModule;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.ObjLongConsumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The server module for access control: the access service, identity providers and access recovery. */
 public final class AccessModule implements ServerModule {
     private static final Duration KEY_REFRESH_INTERVAL = Duration.ofSeconds(10);
 
-    private static final Duration MODE_POLL_INTERVAL = Duration.ofSeconds(1);
-
     private static final Duration RECOVERY_POLL_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration BOOTSTRAP_POLL_INTERVAL = Duration.ofMillis(250);
 
-    private volatile @Nullable InsecurePortWarnings portWarnings;
     private volatile @Nullable IdentityProviders providers;
 
     @Override
     public List<String> problems() {
-        InsecurePortWarnings open = portWarnings;
         IdentityProviders external = providers;
-        return open == null || external == null
-                ? List.of()
-                : Stream.concat(open.problems().stream(), external.problems().stream())
-                        .toList();
+        return external == null ? List.of() : external.problems();
     }
 
     @Override
     public void open(ServerContext context, Ports ports) {
         DenialCounter denials = new DenialCounter(System::nanoTime);
-        InsecurePortWarnings open = new InsecurePortWarnings(
-                context.settings(), () -> context.authorizer().table().mode());
-        portWarnings = open;
-        context.threads().every(MODE_POLL_INTERVAL, "exposure", () -> {
-            // The access control mode is not known until the member is ready.
-            if (context.replica().info().ready()) {
-                open.run();
-            }
-        });
         context.authorizer().add(denials);
         IdentityProviders external =
                 new IdentityProviders(context.settings().access().allProviders(), context.authorizer()::table);

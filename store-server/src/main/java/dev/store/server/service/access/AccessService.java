@@ -196,6 +196,7 @@ final class AccessService implements BindableService {
         if (request.getMode() == AccessMode.UNRECOGNIZED) {
             throw AccountValidation.invalid("mode", String.valueOf(request.getModeValue()), "OFF, OBSERVE or ENFORCE");
         }
+        authorizer.exposure().requireAllowed(request.getMode());
         return accounts.change(caller, new ModeChange(request.getMode()))
                 .thenApply(changed -> SetAccessModeResponse.newBuilder()
                         .setHeader(headers.at(changed.revision()))

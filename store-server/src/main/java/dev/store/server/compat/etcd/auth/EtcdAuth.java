@@ -134,6 +134,7 @@ public final class EtcdAuth implements BindableService {
             return CompletableFuture.completedFuture(
                     AuthDisableResponse.newBuilder().setHeader(headers.now()).build());
         }
+        authorizer.exposure().requireAllowed(AccessMode.ACCESS_MODE_OFF);
         return change(
                 caller,
                 new ModeChange(AccessMode.ACCESS_MODE_OFF),

@@ -1,0 +1,113 @@
+package dev.store.server.core.auth;
+
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessMode;
+import dev.store.raft.access.AccessTable;
+import dev.store.server.settings.Adapter;
+import dev.store.server.settings.Endpoint;
+import dev.store.server.settings.ServerSettings;
+import dev.store.server.settings.TlsMode;
+import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The rule that a node serves addresses other than loopback only with TLS and enforced access control, unless
+ * {@code node.insecure-network} is set. DNS has no TLS, so its port needs only access control.
+ */
+public final class NetworkExposure {
+    /** A node that listens on loopback only, and has no first administrator to create. */
+    static final NetworkExposure NONE = new NetworkExposure(List.of(), List.of(), false);
+
+    private static final String OPT_OUT = "On a trusted network, or while you migrate, set node.insecure-network: true";
+
+    /** The settings, with their values, of the ports that the rule covers. */
+    private final List<String> ports;
+
+    /** Those of them that would accept plain text although they could use TLS. */
+    private final List<String> plaintextPorts;
+
+    private final boolean createsAdministrator;
+
+    private NetworkExposure(List<String> ports, List<String> plaintextPorts, boolean createsAdministrator) {
+        this.ports = ports;
+        this.plaintextPorts = plaintextPorts;
+        this.createsAdministrator = createsAdministrator;
+    }
+
+    /** Finds the exposed ports. This can wait for the lookup of a host name. */
+    public static NetworkExposure of(ServerSettings settings) {
+        boolean createsAdministrator = settings.access().rootPassword().isPresent();
+        if (settings.node().insecureNetwork()) {
+            return new NetworkExposure(List.of(), List.of(), createsAdministrator);
+        }
+        List<String> ports = new ArrayList<>();
+        addIfExposed(ports, "client.listen", Optional.of(settings.client().listen()));
+        addIfExposed(ports, "raft.listen", Optional.of(settings.raft().listen()));
+        addIfExposed(ports, "http.listen", settings.http().listen());
+        if (settings.adapters().isEnabled(Adapter.ZOOKEEPER)) {
+            addIfExposed(ports, "zookeeper.listen", settings.zookeeper().listen());
+        }
+        List<String> plaintextPorts = settings.tls().mode() == TlsMode.REQUIRE ? List.of() : List.copyOf(ports);
+        if (settings.adapters().isEnabled(Adapter.DNS)) {
+            addIfExposed(ports, "dns.listen", settings.dns().listen());
+        }
+        return new NetworkExposure(ports, plaintextPorts, createsAdministrator);
+    }
+
+    private static void addIfExposed(List<String> ports, String setting, Optional<Endpoint> listen) {
+        listen.filter(endpoint -> {
+                    InetSocketAddress address = new InetSocketAddress(endpoint.host(), endpoint.port());
+                    return address.isUnresolved() || !address.getAddress().isLoopbackAddress();
+                })
+                .ifPresent(endpoint -> ports.add(setting + ": " + endpoint));
+    }
+
+    /** Why the node must not open its ports, whatever its data says; empty if it may. */
+    public Optional<String> plaintextRefusal() {
+        return plaintextPorts.isEmpty()
+                ? Optional.empty()
+                : Optional.of(String.join(", ", plaintextPorts)
+                        + ": not loopback, and tls.mode is not require, so other machines could read and change passwords and data."
+                        + " Set tls.mode: require and enforce access control, as in docs/operations/install.md. "
+                        + OPT_OUT);
+    }
+
+    private boolean isExposed() {
+        return !ports.isEmpty();
+    }
+
+    /** Whether a cluster with this table would be open to the network, and this node will not change that by itself. */
+    public boolean isOpen(AccessTable table) {
+        return isExposed() && table.mode() != AccessMode.ACCESS_MODE_ENFORCE && !awaitsAdministrator(table);
+    }
+
+    /** Why the node stops if its cluster {@linkplain #isOpen is open}. */
+    public String openRefusal() {
+        return String.join(", ", ports)
+                + ": not loopback, and access control is not enforced, so every caller on the network would have full access."
+                + " Run 'store access mode enforce' on a member that still runs, or set access.root-password-file for a new cluster. "
+                + OPT_OUT;
+    }
+
+    /** Whether the node denies every request, because this table would admit callers that it must not serve. */
+    public boolean deniesAll(AccessTable table) {
+        return awaitsAdministrator(table) || isOpen(table);
+    }
+
+    private boolean awaitsAdministrator(AccessTable table) {
+        return createsAdministrator && !table.isModeSet();
+    }
+
+    /** Fails if this mode would open the cluster to the network. */
+    public void requireAllowed(AccessMode mode) {
+        if (isExposed() && mode != AccessMode.ACCESS_MODE_ENFORCE) {
+            throw new StoreException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "access control must stay enforced, because every caller on the network would have full access ("
+                            + String.join(", ", ports) + "). " + OPT_OUT + " on all members first");
+        }
+    }
+}

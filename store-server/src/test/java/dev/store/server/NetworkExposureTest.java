@@ -1,0 +1,136 @@
+package dev.store.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.AccessGrpc;
+import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.GetRequest;
+import dev.store.api.v1.Put;
+import dev.store.api.v1.PutRequest;
+import dev.store.api.v1.SetAccessModeRequest;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.server.compat.etcd.v3.AuthDisableRequest;
+import dev.store.server.compat.etcd.v3.AuthGrpc;
+import dev.store.server.core.auth.NetworkExposure;
+import dev.store.server.process.runtime.ExitCode;
+import dev.store.server.process.runtime.StartFailure;
+import dev.store.server.settings.ServerSettings;
+import dev.store.server.settings.SettingsLoader;
+import dev.store.server.settings.SettingsSources;
+import dev.store.server.testing.TestAccessControl;
+import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestCluster.Node;
+import io.grpc.Channel;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that a node serves other machines only with TLS and enforced access control. {@code PackagesIT} does so with a process. */
+class NetworkExposureTest {
+    private static final String OPT_OUT = "node.insecure-network";
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest
+    @CsvSource({
+        "client.listen, 192.0.2.1:1, off",
+        "raft.listen, 192.0.2.1:1, accept",
+        "http.listen, 0.0.0.0:1, prefer",
+        "zookeeper.listen, [::]:1, off"
+    })
+    void aPortWithoutRequiredTlsIsRefusedBeforeAnyDataIsWritten(String port, String address, String tls) {
+        ServerSettings refused = settings(tls, Map.of(port, address));
+
+        assertThatThrownBy(() -> StoreServer.start(refused, (_, _) -> {}, List.of()))
+                .hasMessageContainingAll(port + ": " + address, "tls.mode: require", OPT_OUT)
+                .isInstanceOfSatisfying(
+                        StartFailure.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.BAD_SETTINGS));
+        assertThat(refused.node().data()).doesNotExist();
+
+        NetworkExposure withTls = NetworkExposure.of(settings("require", Map.of(port, address)));
+        assertThat(withTls.plaintextRefusal()).isEmpty();
+        assertThat(withTls.isOpen(AccessTable.empty().with(AccessMode.ACCESS_MODE_OBSERVE)))
+                .isTrue();
+
+        NetworkExposure trusted = NetworkExposure.of(settings(tls, Map.of(port, address, OPT_OUT, "true")));
+        assertThat(trusted.plaintextRefusal()).isEmpty();
+        assertThat(trusted.deniesAll(AccessTable.empty())).isFalse();
+    }
+
+    @Test
+    void loopbackAndDisabledAdaptersNeedNothing() {
+        NetworkExposure local = NetworkExposure.of(settings(
+                "off",
+                Map.of(
+                        "client.listen", "localhost:1",
+                        "raft.listen", "[::1]:2",
+                        "http.listen", "127.0.0.9:3",
+                        "zookeeper.listen", "0.0.0.0:4",
+                        "adapters.zookeeper", "false")));
+
+        assertThat(local.plaintextRefusal()).isEmpty();
+        assertThat(local.deniesAll(AccessTable.empty())).isFalse();
+    }
+
+    /** The DNS port is the one that can be exposed without TLS. */
+    @Test
+    void anExposedMemberStopsInAnOpenClusterAndKeepsASecuredOneSecured() throws IOException {
+        Map<String, String> exposed = Map.of("dns.listen", "0.0.0.0:0");
+        try (TestCluster cluster = TestCluster.start(directory, 3, Map.of())) {
+            Node member = cluster.follower();
+            TestCluster.await("the newest feature level", () -> {
+                member.kv()
+                        .put(PutRequest.newBuilder()
+                                .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8("k")))
+                                .build());
+                return member.server().replica().featureLevel() == FeatureLevel.NEWEST;
+            });
+            member.stop();
+            cluster.restart(member, exposed);
+
+            assertThatThrownBy(() -> member.kv().get(GetRequest.getDefaultInstance()))
+                    .hasMessageContaining("serves no client until access control is enforced");
+            TestCluster.await("the refusal", () -> member.fatal() != null);
+            assertThat(member.fatal()).contains("dns.listen: 0.0.0.0:0", "store access mode enforce", OPT_OUT);
+            assertThat(member.ready()).isFalse();
+
+            // The member's own copy of the mode is now outdated.
+            member.stop();
+            TestAccessControl.enforce(cluster.leader());
+            cluster.restart(member, exposed);
+            cluster.awaitReady();
+
+            Channel root = TestAccessControl.enforce(member).as("root");
+            for (AccessMode mode : List.of(AccessMode.ACCESS_MODE_OFF, AccessMode.ACCESS_MODE_OBSERVE)) {
+                SetAccessModeRequest request =
+                        SetAccessModeRequest.newBuilder().setMode(mode).build();
+                assertThatThrownBy(() -> AccessGrpc.newBlockingStub(root).setAccessMode(request))
+                        .hasMessageContaining(OPT_OUT);
+            }
+            assertThatThrownBy(
+                            () -> AuthGrpc.newBlockingStub(root).authDisable(AuthDisableRequest.getDefaultInstance()))
+                    .hasMessageContaining(OPT_OUT);
+            assertThat(member.fatal()).isNull();
+        }
+    }
+
+    private ServerSettings settings(String tls, Map<String, String> more) {
+        Map<String, String> flags = new HashMap<>(more);
+        flags.put("node.data", directory.resolve("data").toString());
+        flags.put("tls.mode", tls);
+        if (!tls.equals("off")) {
+            flags.putAll(Map.of("tls.certificate", "n1.pem", "tls.key", "n1-key.pem", "tls.authorities", "ca.pem"));
+        }
+        return SettingsLoader.load(new SettingsSources(null, Map.of(), flags)).settings();
+    }
+}
