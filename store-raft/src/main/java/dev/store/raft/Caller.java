@@ -8,6 +8,7 @@ import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.TraceContext;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param trace the span of the request; null if it is not traced
  * @param claims mapped roles and expiry of the JWT or certificate that the caller authenticated with
  * @param route method and path of the HTTP request for which the call is made; empty for a gRPC client
+ * @param gone whether the client has stopped waiting for the response, so that computations for it may stop
  */
 public record Caller(
         String principal,
@@ -35,12 +37,16 @@ public record Caller(
         @Nullable OperationId operation,
         @Nullable TraceContext trace,
         AuthClaims claims,
-        String route) {
+        String route,
+        BooleanSupplier gone) {
     /** The name of Store's native interface. */
     public static final String STORE = "store.v1";
 
     /** The name of the etcd interface, both gRPC and JSON. */
     public static final String ETCD = "etcd";
+
+    /** The value of {@link #gone} for a caller that always waits. */
+    public static final BooleanSupplier NEVER = () -> false;
 
     /** A caller that presented neither a JWT nor a certificate. */
     public Caller(
@@ -51,7 +57,7 @@ public record Caller(
             String namespace,
             @Nullable OperationId operation,
             @Nullable TraceContext trace) {
-        this(principal, credential, address, via, namespace, operation, trace, AuthClaims.NONE, "");
+        this(principal, credential, address, via, namespace, operation, trace, AuthClaims.NONE, "", NEVER);
     }
 
     /** Returns an unauthenticated caller in the default namespace. */
@@ -73,7 +79,7 @@ public record Caller(
         String valid = Requests.namespace(name);
         return valid.equals(namespace)
                 ? this
-                : new Caller(principal, credential, address, via, valid, operation, trace, claims, route);
+                : new Caller(principal, credential, address, via, valid, operation, trace, claims, route, gone);
     }
 
     /** Returns a copy that is authenticated as a principal by the credential with the given id. */
@@ -83,26 +89,32 @@ public record Caller(
 
     /** Returns a copy that is authenticated with a JWT or a certificate. */
     public Caller as(String name, long credentialId, AuthClaims other) {
-        return new Caller(name, credentialId, address, via, namespace, operation, trace, other, route);
+        return new Caller(name, credentialId, address, via, namespace, operation, trace, other, route, gone);
     }
 
     /** Returns a copy for a call that a protocol adapter makes on behalf of an HTTP request. */
     public Caller through(String otherVia, String otherRoute) {
-        return new Caller(principal, credential, address, otherVia, namespace, operation, trace, claims, otherRoute);
+        return new Caller(
+                principal, credential, address, otherVia, namespace, operation, trace, claims, otherRoute, gone);
     }
 
     /** Returns a copy that belongs to a trace span, or to none if the span is null. */
     public Caller tracedBy(@Nullable TraceContext span) {
         return Objects.equals(span, trace)
                 ? this
-                : new Caller(principal, credential, address, via, namespace, operation, span, claims, route);
+                : new Caller(principal, credential, address, via, namespace, operation, span, claims, route, gone);
     }
 
     /** Returns a copy with another operation id. With null, a retried write may be applied twice. */
     public Caller with(@Nullable OperationId other) {
         return Objects.equals(other, operation)
                 ? this
-                : new Caller(principal, credential, address, via, namespace, other, trace, claims, route);
+                : new Caller(principal, credential, address, via, namespace, other, trace, claims, route, gone);
+    }
+
+    /** Returns a copy that waits for its response until a condition holds. */
+    public Caller until(BooleanSupplier cancelled) {
+        return new Caller(principal, credential, address, via, namespace, operation, trace, claims, route, cancelled);
     }
 
     /** The interface name to store in records: empty for Store's native interface. */

@@ -2,6 +2,7 @@ package dev.store.api.traffic;
 
 import com.google.re2j.Pattern;
 import dev.store.api.text.PrintableText;
+import dev.store.api.text.RegexText;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficValueMatch;
 import java.util.ArrayList;
@@ -71,7 +72,7 @@ final class CallCondition {
         }
         String test = match.hasExact() ? "is " : match.getPrefix().isEmpty() ? "ends with " : "begins with ";
         String expected = test + shown(match.getExact() + match.getPrefix() + match.getSuffix());
-        addValueTest(of, match, expected, value, Pattern.compile(raw.getRegex())::matches);
+        addValueTest(of, match, expected, value, matcher(raw.getRegex()));
     }
 
     private void path(TrafficMatch match) {
@@ -92,13 +93,18 @@ final class CallCondition {
                     seen -> seen != null && prefixes.stream().anyMatch(seen::startsWith));
         }
         if (!match.getPathRegex().isEmpty()) {
-            Pattern pattern = Pattern.compile(match.getPathRegex());
+            Predicate<String> pattern = matcher(match.getPathRegex());
             add(
                     "path",
                     "matches " + shown(match.getPathRegex()),
                     NormalizedCall::path,
-                    seen -> seen != null && pattern.matches(seen));
+                    seen -> seen != null && pattern.test(seen));
         }
+    }
+
+    private static Predicate<String> matcher(String regex) {
+        Pattern pattern = RegexText.compileStored(regex);
+        return text -> RegexText.matches(pattern, text);
     }
 
     private static boolean isHost(String wanted, String host) {
@@ -126,8 +132,7 @@ final class CallCondition {
                     value,
                     seen -> seen.endsWith(match.getSuffix()));
         } else if (!match.getRegex().isEmpty()) {
-            addValueTest(
-                    of, match, "matches " + shown(match.getRegex()), value, Pattern.compile(match.getRegex())::matches);
+            addValueTest(of, match, "matches " + shown(match.getRegex()), value, matcher(match.getRegex()));
         } else {
             boolean present = (!match.hasPresent() || match.getPresent()) != match.getInvert();
             add(of, present ? "is present" : "is absent", value, seen -> (seen != null) == present);

@@ -46,7 +46,8 @@ public record LimitsSettings(
             "read-threads",
             SettingType.number(1, 256),
             "2",
-            "Number of threads for range reads, streamed range reads and hashes.");
+            "Number of threads for range reads, streamed range reads and hashes. Each namespace may use as many"
+                    + " separate threads for validations, searches and diffs.");
     private static final Setting<Integer> READ_QUEUE = SECTION.setting(
             "read-queue",
             SettingType.number(1, 1_000_000),

@@ -14,6 +14,7 @@ import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.raft.LeaderContact;
+import dev.store.server.compat.consul.filter.ConsulFilter;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulQueryParams;
 import dev.store.server.compat.consul.protocol.ConsulResponse;
@@ -149,7 +150,9 @@ final class ConsulService implements NonStreamingService, ClassifiedService {
                     channel(context, params, calls),
                     backend,
                     lockState);
-            response = dispatch(request, found.route().handler()).thenApply(result -> withContact(request, result));
+            response = dispatch(request, found.route().handler())
+                    .thenCompose(result -> ConsulFilter.withinBudget(request, result))
+                    .thenApply(result -> withContact(request, result));
         } catch (RuntimeException e) {
             response = CompletableFuture.failedFuture(e);
         }

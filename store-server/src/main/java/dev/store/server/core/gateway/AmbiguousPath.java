@@ -1,6 +1,7 @@
 package dev.store.server.core.gateway;
 
 import com.google.re2j.Pattern;
+import dev.store.api.text.RegexText;
 import dev.store.api.traffic.RequestPaths;
 import java.util.List;
 import java.util.stream.Stream;
@@ -34,6 +35,7 @@ public record AmbiguousPath(String written, String merged) {
 
     /** Whether a normalized path is one of these. */
     public boolean matches(String path) {
-        return Pattern.matches(merged, path) && !Pattern.matches(written, path);
+        return RegexText.matches(RegexText.compileBriefly(merged), path)
+                && !RegexText.matches(RegexText.compileBriefly(written), path);
     }
 }

@@ -1,6 +1,7 @@
 package dev.store.server.core.gateway;
 
 import dev.store.api.Limits;
+import dev.store.api.internal.WorkBudget;
 import dev.store.api.v1.GatewayCors;
 import dev.store.api.v1.GatewayHost;
 import dev.store.api.v1.GatewayRateLimit;
@@ -17,6 +18,7 @@ import dev.store.server.core.traffic.RouteSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -166,19 +168,18 @@ public record EffectiveRoute(
                 .forEach(header ->
                         policy.getRoutesBuilder(0).getRequestHeadersBuilder().addRemove(header));
         IdentityHeaders identity = new IdentityHeaders(claimHeaders(gateway));
-        ResolvedPolicy resolved = new ResolvedPolicy(policy.build(), source, service -> {
+        Function<String, @Nullable TrafficPolicy> lookup = service -> {
             TrafficPolicy target = policies.apply(service);
             return target == null ? null : identity.withoutChanges(target);
-        });
-        long bytes = resolved.routes().stream()
-                .mapToLong(flat ->
-                        flat.match().getSerializedSize() + (long) flat.action().getSerializedSize())
-                .sum();
+        };
         int routes = gateway.getHostsList().stream()
                 .mapToInt(GatewayHost::getRoutesCount)
                 .sum();
-        if (bytes * (1 + hostsOfTargets(resolved).size()) <= Limits.GATEWAY_MERGED_BYTES / routes) {
-            return resolved;
+        Optional<ResolvedPolicy> merged = WorkBudget.attempt(
+                        WorkBudget.STEPS / routes, () -> new ResolvedPolicy(policy.build(), source, lookup))
+                .filter(resolved -> mergedBytes(resolved) <= Limits.GATEWAY_MERGED_BYTES / routes);
+        if (merged.isPresent()) {
+            return merged.get();
         }
         ResolvedPolicy alone =
                 new ResolvedPolicy(policy.build(), source, service -> onlyConsent(policies.apply(service)));
@@ -186,6 +187,14 @@ public record EffectiveRoute(
                 .add("route " + label()
                         + " ignores the policies of its targets, because the merged routes would be too large");
         return alone;
+    }
+
+    private long mergedBytes(ResolvedPolicy resolved) {
+        long bytes = resolved.routes().stream()
+                .mapToLong(flat ->
+                        flat.match().getSerializedSize() + (long) flat.action().getSerializedSize())
+                .sum();
+        return bytes * (1 + hostsOfTargets(resolved).size());
     }
 
     private static @Nullable TrafficPolicy onlyConsent(@Nullable TrafficPolicy policy) {

@@ -2,6 +2,7 @@ package dev.store.server.core.gateway;
 
 import dev.store.api.configuration.Draft;
 import dev.store.api.error.StoreException;
+import dev.store.api.internal.WorkBudget;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.GatewayIssuer;
 import dev.store.api.v1.GatewayListener;
@@ -67,7 +68,11 @@ public final class GatewayPublication implements ContentRule {
     @Override
     public void check(Draft draft) {
         PolicyDocument document = GatewayParser.document(draft.name());
-        GatewaySpec spec = parser.read(draft.name(), draft.type(), draft.content(), document);
+        // Every member reads the stored gateway on the views' thread, so this budget also bounds that work.
+        GatewaySpec spec = WorkBudget.limit(
+                "checking the gateway " + draft.name(),
+                WorkBudget.SHORT_STEPS,
+                () -> parser.read(draft.name(), draft.type(), draft.content(), document));
         parser.upgradeCheck().require(document);
         document.refuseIgnoredNames();
         Set<String> required = EffectiveRoute.of(spec).stream()

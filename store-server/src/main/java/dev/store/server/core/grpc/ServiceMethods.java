@@ -112,15 +112,11 @@ public final class ServiceMethods {
             MethodDescriptor<Q, A> method, MethodPermission<? super Q> rule, StreamingHandler<Q, A> serve) {
         CallerResolver callers = CallerResolver.of(method, via);
         boolean once = method.getType() == MethodDescriptor.MethodType.UNARY;
-        return add(
-                method,
-                rule,
-                callers,
-                connected -> once
-                        ? ServerCalls.asyncUnaryCall((request, responses) ->
-                                serve.serve(callers.of(connected, request), request, of(responses)))
-                        : ServerCalls.asyncServerStreamingCall((request, responses) ->
-                                serve.serve(callers.of(connected, request), request, of(responses))));
+        return add(method, rule, callers, connected -> {
+            ServerCalls.ServerStreamingMethod<Q, A> start = (request, responses) -> serve.serve(
+                    callers.of(connected, request).until(of(responses)::isCancelled), request, of(responses));
+            return once ? ServerCalls.asyncUnaryCall(start::invoke) : ServerCalls.asyncServerStreamingCall(start);
+        });
     }
 
     /** Adds a bidirectional streaming method. Each request is checked against the rule. */
@@ -136,7 +132,8 @@ public final class ServiceMethods {
             Function<Metadata, BidiHandler<Q, A>> open) {
         return add(method, rule, CallerResolver.of(method, via), caller -> (call, headers) -> {
             BidiHandler<Q, A> handler = open.apply(headers);
-            return ServerCalls.<Q, A>asyncBidiStreamingCall(responses -> handler.open(caller, of(responses)))
+            return ServerCalls.<Q, A>asyncBidiStreamingCall(
+                            responses -> handler.open(caller.until(of(responses)::isCancelled), of(responses)))
                     .startCall(call, headers);
         });
     }

@@ -1,14 +1,17 @@
 package dev.store.server.core.read;
 
 import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.server.core.memory.ResponseMemory;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Runs reads that may produce large responses. A read starts only when the {@link ResponseMemory} has room, so that data
@@ -17,6 +20,10 @@ import java.util.function.Function;
 public final class BulkReads {
     /** The maximum wait for room. A shorter call deadline takes precedence. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private interface Pool<T> {
+        CompletableFuture<Optional<T>> submit(Supplier<Optional<T>> task);
+    }
 
     private final Reads reads;
     private final ResponseMemory responses;
@@ -32,43 +39,50 @@ public final class BulkReads {
 
     /** Reads on the read pool, as {@link Reads#large} does. */
     public <T> CompletableFuture<T> read(ReadOptions options, Function<KeyspaceView, T> read) {
+        return read(reads.pool()::submit, options, read);
+    }
+
+    private <T> CompletableFuture<T> read(Pool<T> pool, ReadOptions options, Function<KeyspaceView, T> read) {
         Context call = Context.current();
         long endNanos = System.nanoTime() + timeout(call).toNanos();
         return reads.open(options).thenCompose(view -> {
             CompletableFuture<T> response = new CompletableFuture<>();
-            Runnable evaluation = () -> {
+            Supplier<T> evaluation = () -> {
                 if (call.isCancelled()) {
                     throw io.grpc.Status.CANCELLED
                             .withDescription("the client cancelled the call")
                             .asRuntimeException();
                 }
-                response.complete(read.apply(view));
+                return read.apply(view);
             };
-            evaluate(evaluation, endNanos, response);
+            evaluate(pool, evaluation, endNanos, response);
             return response.whenComplete((done, failure) -> view.close());
         });
     }
 
-    private void evaluate(Runnable evaluation, long endNanos, CompletableFuture<?> response) {
-        var _ = reads.pool()
-                .submit(() -> {
+    /** Computes on the work pool, as {@link Reads#compute} does. */
+    public <T> CompletableFuture<T> compute(Caller caller, ReadOptions options, Function<KeyspaceView, T> work) {
+
+        return read(task -> reads.pool().work().submit(caller, task), options, work);
+    }
+
+    private <T> void evaluate(Pool<T> pool, Supplier<T> evaluation, long endNanos, CompletableFuture<T> response) {
+        var _ = pool.submit(() -> {
                     // Checked on the pool thread, because reads ahead of this one may have used up the budget.
-                    boolean room = responses.hasRoom();
-                    if (room) {
-                        evaluation.run();
-                    }
-                    return room;
+                    return responses.hasRoom() ? Optional.of(evaluation.get()) : Optional.empty();
                 })
-                .thenCompose(ran -> ran
-                        ? CompletableFuture.completedFuture(ran)
+                .thenCompose(result -> result.isPresent()
+                        ? CompletableFuture.completedFuture(result)
                         : responses
                                 .awaitRoom(Duration.ofNanos(endNanos - System.nanoTime()))
-                                .thenApply(room -> ran))
-                .whenComplete((ran, failure) -> {
+                                .thenApply(room -> result))
+                .whenComplete((result, failure) -> {
                     if (failure != null) {
                         response.completeExceptionally(failure);
-                    } else if (!ran) {
-                        evaluate(evaluation, endNanos, response);
+                    } else if (result.isPresent()) {
+                        response.complete(result.get());
+                    } else {
+                        evaluate(pool, evaluation, endNanos, response);
                     }
                 });
     }

@@ -15,12 +15,13 @@ import java.util.function.Supplier;
 
 /**
  * The thread pool for reads that may access the disk, so that they never block an event loop. The queue is bounded, and
- * a read is rejected when it is full.
+ * a read is rejected when it is full. A read costs what it returns; other work belongs on the {@linkplain #work work pool}.
  */
 public final class ReadPool implements AutoCloseable {
     private final ThreadPoolExecutor threads;
     private final AtomicInteger waiting = new AtomicInteger();
     private final int queue;
+    private final WorkPool work;
 
     /**
      * Starts the pool.
@@ -30,9 +31,20 @@ public final class ReadPool implements AutoCloseable {
      */
     public ReadPool(int count, int queue) {
         this.queue = queue;
-        threads = new ThreadPoolExecutor(
-                count, count, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new NamedThreads("store-read"));
+        threads = threads("store-read", count);
+        work = new WorkPool("store-work", count, queue);
+    }
+
+    static ThreadPoolExecutor threads(String name, int count) {
+        ThreadPoolExecutor threads = new ThreadPoolExecutor(
+                count, count, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), new NamedThreads(name));
         threads.allowCoreThreadTimeOut(true);
+        return threads;
+    }
+
+    /** The separate threads for computations whose cost the input decides. */
+    public WorkPool work() {
+        return work;
     }
 
     /** Runs a read. Fails immediately with {@code OVERLOADED} if the queue is full. */
@@ -50,7 +62,7 @@ public final class ReadPool implements AutoCloseable {
                 run(read, response);
             });
         } catch (RejectedExecutionException e) {
-            response.completeExceptionally(new StoreException(ErrorCode.NOT_READY, "the member is stopping"));
+            response.completeExceptionally(stopping());
         }
         return response;
     }
@@ -65,6 +77,15 @@ public final class ReadPool implements AutoCloseable {
 
     @Override
     public void close() {
+        work.close();
+        stop(threads);
+    }
+
+    static StoreException stopping() {
+        return new StoreException(ErrorCode.NOT_READY, "the member is stopping");
+    }
+
+    static void stop(ThreadPoolExecutor threads) {
         threads.shutdown();
         try {
             threads.awaitTermination(5, TimeUnit.SECONDS);
@@ -74,7 +95,7 @@ public final class ReadPool implements AutoCloseable {
         threads.shutdownNow();
     }
 
-    private static <T> void run(Supplier<T> read, CompletableFuture<T> response) {
+    static <T> void run(Supplier<T> read, CompletableFuture<T> response) {
         try {
             response.complete(read.get());
         } catch (OutOfMemoryError e) {

@@ -2,6 +2,7 @@ package dev.store.server.core.read;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
@@ -79,6 +80,14 @@ public final class Reads {
             // Close the view even if the read never ran because the pool was full.
             return response.whenComplete((done, failure) -> view.close());
         });
+    }
+
+    /** Runs a computation on a view, on the {@link WorkPool}. */
+    public <T> CompletableFuture<T> compute(Caller caller, ReadOptions options, Function<KeyspaceView, T> work) {
+        return open(options)
+                .thenCompose(view -> pool.work()
+                        .submit(caller, () -> work.apply(view))
+                        .whenComplete((done, failure) -> view.close()));
     }
 
     /** Opens a view, which the caller must close. */

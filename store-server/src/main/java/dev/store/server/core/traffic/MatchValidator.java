@@ -2,6 +2,7 @@ package dev.store.server.core.traffic;
 
 import com.google.re2j.PatternSyntaxException;
 import dev.store.api.Limits;
+import dev.store.api.internal.WorkBudget;
 import dev.store.api.text.PrintableText;
 import dev.store.api.text.RegexText;
 import dev.store.api.v1.TrafficMatch;
@@ -16,7 +17,7 @@ final class MatchValidator {
     private static final Pattern TOKEN = Pattern.compile("[A-Za-z0-9!#$%&'*+.^_`|~-]{1,128}");
 
     private static final Pattern METHOD = Pattern.compile("[A-Z]{1,32}");
-    private static final Pattern HOST = Pattern.compile("\\*|(\\*\\.)?[A-Za-z0-9_-]+(\\.[A-Za-z0-9_-]+)*");
+    private static final Pattern HOST = Pattern.compile("\\*|(\\*\\.)?[A-Za-z0-9_-]+(?:\\.[A-Za-z0-9_-]++)*+");
 
     private static final Pattern AUTHORITY =
             Pattern.compile("([A-Za-z0-9._-]{1,253}|\\[[0-9A-Fa-f:.]{2,45}])(:[0-9]{1,5})?");
@@ -122,7 +123,7 @@ final class MatchValidator {
 
     private void regex(String path, String regex) {
         try {
-            RegexText.compile(regex);
+            var _ = WorkBudget.isActive() ? RegexText.compile(regex) : RegexText.compileStored(regex);
         } catch (PatternSyntaxException e) {
             problems.add(
                     path,

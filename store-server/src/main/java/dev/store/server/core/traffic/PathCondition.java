@@ -1,5 +1,6 @@
 package dev.store.server.core.traffic;
 
+import dev.store.api.text.RegexText;
 import dev.store.api.traffic.RequestPaths;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficValueMatch;
@@ -64,7 +65,7 @@ public record PathCondition(Kind kind, String value) {
         return switch (kind) {
             case EXACT -> value.equals(path);
             case PREFIX -> path.startsWith(value);
-            case REGEX -> path.startsWith(literal()) && com.google.re2j.Pattern.matches(value, path);
+            case REGEX -> path.startsWith(literal()) && RegexText.matches(RegexText.compileBriefly(value), path);
         };
     }
 

@@ -2,6 +2,7 @@ package dev.store.server.core.traffic;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.error.StoreException;
+import dev.store.api.internal.WorkBudget;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRetry;
@@ -67,11 +68,14 @@ public final class PolicyParser {
      * @throws dev.store.api.error.StoreException if the policy must not be published
      */
     public TrafficPolicy readDraft(String service, ConfigType type, ByteString content, Consumer<String> notes) {
-        TrafficPolicy policy = read(service, trees.tree(GROUP, service, type, content), true, notes);
-        PolicyProblems problems = new PolicyProblems();
-        PublicationCheck.run(policy, problems);
-        problems.throwIfAny(service);
-        return policy;
+        // Every member reads the stored policy on the views' thread, so this budget also bounds that work.
+        return WorkBudget.limit("checking the traffic policy of " + service, WorkBudget.SHORT_STEPS, () -> {
+            TrafficPolicy policy = read(service, trees.tree(GROUP, service, type, content), true, notes);
+            PolicyProblems problems = new PolicyProblems();
+            PublicationCheck.run(policy, problems);
+            problems.throwIfAny(service);
+            return policy;
+        });
     }
 
     /** The content as a tree; null if it is not a single document. */

@@ -1,6 +1,7 @@
 package dev.store.server.core.traffic;
 
 import dev.store.api.configuration.Draft;
+import dev.store.api.internal.WorkBudget;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.server.core.records.ContentRule;
@@ -116,7 +117,9 @@ public final class PolicyPublication implements ContentRule {
 
     @Override
     public boolean checkTogether(String namespace, List<Draft> drafts, Consumer<String> requireWrite) {
-        return new HostOwnership(policies, services, namespace, requireWrite)
-                .check(drafts.stream().map(this::read).toList());
+        List<TrafficPolicy> proposed = drafts.stream().map(this::read).toList();
+        HostOwnership ownership = new HostOwnership(policies, services, namespace, requireWrite);
+        return WorkBudget.limit(
+                "checking the hosts of the traffic policies", WorkBudget.STEPS, () -> ownership.check(proposed));
     }
 }

@@ -1,6 +1,7 @@
 package dev.store.server.core.traffic;
 
 import dev.store.api.Limits;
+import dev.store.api.internal.WorkBudget;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficTarget;
@@ -54,8 +55,21 @@ public final class ResolvedPolicy {
         this.policy = policy;
         this.lookup = lookup;
         this.consent = new ConsentFilter(source, lookup);
-        this.routes = resolve(policy, List.of());
+        this.routes = WorkBudget.attempt(WorkBudget.SHORT_STEPS, () -> resolve(policy, List.of()))
+                .orElseGet(this::unmerged);
         notes.addAll(consent.refusals());
+    }
+
+    /** The routes if comparing them with the regular expressions of other policies exceeds the budget. */
+    private List<FlatRoute> unmerged() {
+        used.clear();
+        notes.clear();
+        notes.add(
+                "the policy of " + policy.getService()
+                        + " ignores the policies of its targets, because merging their regular expressions takes too much work");
+        return FlatRoute.of(policy).stream()
+                .map(route -> consent.apply(route, List.of(policy.getService())))
+                .toList();
     }
 
     /** Whether the policies of other services have changed the routes. */

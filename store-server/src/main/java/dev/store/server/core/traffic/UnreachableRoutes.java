@@ -1,6 +1,7 @@
 package dev.store.server.core.traffic;
 
 import com.google.re2j.Pattern;
+import dev.store.api.text.RegexText;
 import dev.store.api.traffic.RouteMatching;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficPolicy;
@@ -12,8 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds routes that are unreachable because an earlier route matches all their calls. */
 final class UnreachableRoutes {
+    /** @param literal a prefix of every path that the expression matches */
     private record Earlier(
-            int route, TrafficMatch match, @Nullable Pattern regex) {}
+            int route, TrafficMatch match, @Nullable Pattern regex, String literal) {}
 
     private final List<Earlier> earlier = new ArrayList<>();
 
@@ -39,7 +41,9 @@ final class UnreachableRoutes {
             }
             for (TrafficMatch match : matches) {
                 String regex = match.getPathRegex();
-                routes.earlier.add(new Earlier(i, match, regex.isEmpty() ? null : Pattern.compile(regex)));
+                String literal = new PathCondition(PathCondition.Kind.REGEX, regex).literal();
+                routes.earlier.add(
+                        new Earlier(i, match, regex.isEmpty() ? null : RegexText.compileStored(regex), literal));
             }
         }
     }
@@ -57,7 +61,7 @@ final class UnreachableRoutes {
     /** Whether one match accepts every call of another. A regular expression is compared only with the same expression. */
     static boolean covers(TrafficMatch wide, TrafficMatch narrow) {
         return (wide.getPathRegex().isEmpty() || wide.getPathRegex().equals(narrow.getPathRegex()))
-                && covers(new Earlier(0, wide, null), narrow);
+                && covers(new Earlier(0, wide, null, ""), narrow);
     }
 
     private static boolean covers(Earlier wide, TrafficMatch narrow) {
@@ -79,7 +83,7 @@ final class UnreachableRoutes {
         }
         return wide.regex == null
                 || wide.match.getPathRegex().equals(narrow.getPathRegex())
-                || (!path.isEmpty() && wide.regex.matches(path));
+                || (!path.isEmpty() && path.startsWith(wide.literal) && RegexText.matches(wide.regex, path));
     }
 
     private static boolean coversMethods(TrafficMatch wide, TrafficMatch narrow) {

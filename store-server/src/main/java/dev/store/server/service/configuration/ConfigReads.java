@@ -19,6 +19,7 @@ import dev.store.api.v1.ConfigSearchResponse;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
+import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.canary.CanaryCandidate;
@@ -41,6 +42,7 @@ import java.util.ArrayDeque;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,7 +105,7 @@ final class ConfigReads {
 
     private CompletableFuture<ConfigGetResponse> stored(
             Caller caller, ConfigGetRequest request, EntryName name, CanaryCandidate reader) {
-        return bulk.read(request.getRead(), view -> {
+        Function<KeyspaceView, ConfigGetResponse> read = view -> {
             ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
             ConfigRecord record = stored.entry(name);
             ConfigEntry entry = request.getVersion() != 0
@@ -130,7 +132,10 @@ final class ConfigReads {
                     .setNewestVersion(record.getDeleted() ? 0 : record.getNewestVersion())
                     .setGrayVersion(record.getGrayVersion())
                     .build();
-        });
+        };
+        return request.getResolve() || request.getWithJson()
+                ? bulk.compute(caller, request.getRead(), read)
+                : bulk.read(request.getRead(), read);
     }
 
     private static @Nullable ConfigEntry target(
@@ -225,8 +230,8 @@ final class ConfigReads {
 
     CompletableFuture<ConfigSearchResponse> search(Caller caller, ConfigSearchRequest request) {
         String namespace = caller.namespace();
-        ContentSearch search = new ContentSearch(request, System::nanoTime);
-        return bulk.read(request.getRead(), view -> {
+        return bulk.compute(caller, request.getRead(), view -> {
+            ContentSearch search = new ContentSearch(request, System::nanoTime);
             ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
             PermissionSet permissions = context.authorizer().permissions(caller);
             return search
@@ -287,7 +292,8 @@ final class ConfigReads {
         if (request.hasContent() && request.getToVersion() != 0) {
             throw ConfigRequests.invalid("to_version", String.valueOf(request.getToVersion()), "0 when content is set");
         }
-        return bulk.read(request.getRead(), view -> diff(caller, request, name, new ConfigKeyspaceReader(view)));
+        return bulk.compute(
+                caller, request.getRead(), view -> diff(caller, request, name, new ConfigKeyspaceReader(view)));
     }
 
     private ConfigDiffResponse diff(

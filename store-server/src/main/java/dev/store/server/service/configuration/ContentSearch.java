@@ -2,6 +2,7 @@ package dev.store.server.service.configuration;
 
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
+import dev.store.api.internal.WorkBudget;
 import dev.store.api.text.RegexText;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigMatch;
@@ -59,7 +60,7 @@ final class ContentSearch {
         try {
             Pattern pattern =
                     RegexText.compile(request.getPattern(), request.getIgnoreCase() ? Pattern.CASE_INSENSITIVE : 0);
-            return line -> pattern.matcher(line).find();
+            return line -> RegexText.find(pattern, line);
         } catch (PatternSyntaxException e) {
             throw ConfigRequests.invalid(
                     "pattern", request.getPattern(), "an RE2 regular expression: " + e.getDescription());
@@ -119,7 +120,9 @@ final class ContentSearch {
             if (!record.getDeleted() && record.getNewestVersion() > 0) {
                 ConfigEntry entry =
                         stored.findVersion(name, record.getNewestVersion()).orElse(null);
-                next = entry == null || entry.getMasked() ? 0 : scan(entry, afterLine, found);
+                next = entry == null || entry.getMasked()
+                        ? 0
+                        : WorkBudget.limit("searching " + name, WorkBudget.STEPS, () -> scan(entry, afterLine, found));
             }
             if (next > 0 && response.getMatchesCount() > 0) {
                 // The next page starts with this entry.
@@ -137,6 +140,7 @@ final class ContentSearch {
         /** Collects the matching lines. Returns the first matching line that did not fit into the page, or 0. */
         private int scan(ConfigEntry entry, int afterLine, List<ConfigMatch> found) {
             bytes += entry.getSizeBytes();
+            WorkBudget.spend(entry.getSizeBytes());
             int number = 0;
             for (String line : entry.getContent().toStringUtf8().split("\n", -1)) {
                 number++;

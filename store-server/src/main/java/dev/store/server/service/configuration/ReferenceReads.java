@@ -45,7 +45,7 @@ final class ReferenceReads {
             ConfigContext context, Caller caller, ConfigReferencesRequest request) {
         EntryName name = ConfigRequests.entry(caller.namespace(), request.getKey());
         Requests.read(request.getRead());
-        return context.records().reads().large(request.getRead(), view -> {
+        return context.records().reads().compute(caller, request.getRead(), view -> {
             ReferenceReads read = new ReferenceReads(context, caller, name, view);
             ReferenceCheck check = context.references().check(caller, view);
             read.addUses(check);

@@ -3,11 +3,17 @@ package dev.store.server.service.traffic;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.internal.WorkBudget;
 import dev.store.api.text.PrintableText;
+import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TrafficExplainRequest;
+import dev.store.raft.Caller;
+import dev.store.server.core.records.Records;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongFunction;
 
-/** Checks explain requests against the size limits. */
+/** Checks explain requests against the size limits, and bounds their work. */
 final class ExplainRequests {
     private static final int TEXT_CHARACTERS = 8 * 1024;
 
@@ -33,6 +39,18 @@ final class ExplainRequests {
                     "policy: " + request.getPolicy().length() + " characters (expected: at most "
                             + Limits.CONFIG_CONTENT_BYTES + ")");
         }
+    }
+
+    /** Computes an explanation on the work pool, from views that are up to date. */
+    static <T> CompletableFuture<T> compute(Records records, Caller caller, LongFunction<T> explainAt) {
+        return records.fresh(ReadOptions.getDefaultInstance())
+                .thenCompose(revision -> records.reads()
+                        .pool()
+                        .work()
+                        .submit(
+                                caller,
+                                () -> WorkBudget.limit(
+                                        "explaining the request", WorkBudget.STEPS, () -> explainAt.apply(revision))));
     }
 
     private static void text(String field, String text) {

@@ -12,7 +12,6 @@ import dev.store.api.v1.GatewayGetRequest;
 import dev.store.api.v1.GatewayGetResponse;
 import dev.store.api.v1.GatewayGrpc;
 import dev.store.api.v1.GatewayVersion;
-import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.request.Requests;
@@ -120,7 +119,7 @@ final class GatewayService {
         CanaryCandidate proxy = CanaryCandidate.ofTrafficCaller(request.getCaller(), "");
         ReadFilter filter = context.authorizer()
                 .filter(caller, GatewayGrpc.getExplainMethod().getFullMethodName());
-        return context.records().fresh(ReadOptions.getDefaultInstance()).thenApply(revision -> {
+        return ExplainRequests.compute(context.records(), caller, revision -> {
             GatewayVersion version = request.getContent().isEmpty()
                     ? published(caller.namespace(), name, proxy)
                     : GatewayVersion.newBuilder()

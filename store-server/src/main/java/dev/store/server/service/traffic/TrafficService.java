@@ -4,7 +4,6 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessKind;
-import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficExplainResponse;
 import dev.store.api.v1.TrafficGetRequest;
@@ -159,8 +158,10 @@ final class TrafficService {
     private CompletableFuture<TrafficExplainResponse> explain(Caller caller, TrafficExplainRequest request) {
         service("service", request.getService());
         ExplainRequests.check(request);
-        return records.fresh(ReadOptions.getDefaultInstance())
-                .thenApply(revision -> explainer
+        return ExplainRequests.compute(
+                records,
+                caller,
+                revision -> explainer
                         .explain(caller, request)
                         .setHeader(headers.at(revision))
                         .build());

@@ -57,7 +57,8 @@ class ServiceMethodsTest {
         try {
             var _ = stub(channel, "10.1.2.3").delete(REQUEST);
 
-            assertThat(seen.take()).isEqualTo(new Caller("", 0, "127.0.0.7", Caller.STORE, "orders", OPERATION, null));
+            assertThat(seen.take().until(Caller.NEVER))
+                    .isEqualTo(new Caller("", 0, "127.0.0.7", Caller.STORE, "orders", OPERATION, null));
         } finally {
             channel.shutdownNow();
             server.shutdownNow();
@@ -75,7 +76,8 @@ class ServiceMethodsTest {
         try {
             var _ = stub(channel, "10.1.2.3").delete(DeleteRequest.getDefaultInstance());
 
-            assertThat(seen.take()).isEqualTo(new Caller("", 0, "10.1.2.3", Caller.STORE, "default", null, null));
+            assertThat(seen.take().until(Caller.NEVER))
+                    .isEqualTo(new Caller("", 0, "10.1.2.3", Caller.STORE, "default", null, null));
         } finally {
             channel.shutdownNow();
             server.shutdownNow();

@@ -37,6 +37,20 @@ class StoredPoliciesTest {
     }
 
     @Test
+    void policiesThatAreTooMuchWorkToMergeStayUnmerged() {
+        TrafficPolicy outer =
+                policy("front", "{matches: [{path: '/" + "x".repeat(8_000) + "'}], targets: [{service: 'back'}]}");
+        TrafficPolicy inner = policy("back", "{matches: [{pathRegex: '.*" + "a{1000}".repeat(19) + "'}]}");
+
+        ResolvedPolicy resolved = new ResolvedPolicy(outer, service -> service.equals("back") ? inner : null);
+
+        assertThat(resolved.isMerged()).isFalse();
+        assertThat(resolved.notes()).singleElement().asString().contains("too much work");
+        assertThat(resolved.routes().getFirst().targets().getFirst().getService())
+                .isEqualTo("back");
+    }
+
+    @Test
     void conflictingClaimsAreDecidedByPathAndThenByName() {
         HostTable table = new HostTable(List.of(
                 entry("default", "a", "{hosts: ['api.test', b]}"),

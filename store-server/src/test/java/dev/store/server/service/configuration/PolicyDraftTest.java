@@ -48,6 +48,26 @@ class PolicyDraftTest {
     }
 
     @Test
+    void expressionsThatAreTooMuchWorkTogetherAreRefused() {
+        String routes = IntStream.range(0, 200)
+                .mapToObj(i -> "{match: {pathRegex: '/(a{1000}){19}" + i + "'}}")
+                .collect(Collectors.joining(", "));
+
+        assertThatThrownBy(() -> draft("routes: [" + routes + "]"))
+                .hasMessageContaining("checking the traffic policy of shop needs more than");
+    }
+
+    @Test
+    void aStoredExpressionWhoseSizeEarlierReleasesMissedIsStillRead() {
+        String yaml = "routes: [{match: {pathRegex: '/\\Q[\\E" + "a{1000}".repeat(21) + "'}}]";
+
+        assertThatThrownBy(() -> draft(yaml)).hasMessageContaining("more than 20000 parts");
+        assertThat(parser.read("shop", ConfigType.CONFIG_TYPE_YAML, ByteString.copyFromUtf8(yaml))
+                        .getRoutesCount())
+                .isEqualTo(1);
+    }
+
+    @Test
     void textFieldsKeepWhatWasWrittenWhileNumbersAreStillRead() {
         TrafficRoute route = draft("""
                 routes:

@@ -1,6 +1,5 @@
 package dev.store.server.compat.consul.catalog;
 
-import com.google.common.collect.FluentIterable;
 import com.google.common.collect.Lists;
 import dev.store.api.v1.InstanceState;
 import dev.store.server.compat.consul.filter.ConsulFilter;
@@ -84,12 +83,14 @@ public final class CatalogRoutes {
                     ConsulResponse response = list(
                             found,
                             known,
-                            () -> FluentIterable.from(sorted(request, onWantedNodes(request, found)))
-                                    .transform(state -> new ConsulInstanceJson(state, request.datacenter()))
-                                    .filter(shown -> shown.hasTags(tags) && (!passing || shown.isPassing()))
-                                    .filter(shown -> !connect || shown.isConnectNative())
-                                    .transform(render::apply)
-                                    .filter(filter::test));
+                            () -> filter.select(
+                                    Lists.transform(
+                                            sorted(request, onWantedNodes(request, found)),
+                                            state -> new ConsulInstanceJson(state, request.datacenter())),
+                                    shown -> shown.hasTags(tags)
+                                            && (!passing || shown.isPassing())
+                                            && (!connect || shown.isConnectNative()),
+                                    render));
                     return InstanceListCache.isCacheable(request, service)
                             ? listCache.serializeAndCache(request, cacheKey, found, response)
                             : response.completed();
@@ -178,9 +179,10 @@ public final class CatalogRoutes {
                 (found, known) -> list(
                         found,
                         known,
-                        () -> FluentIterable.from(nodes(request, found, node -> node.matchesNodeMeta(request.params())))
-                                .transform(node -> node.json(request.datacenter()))
-                                .filter(filter::test)));
+                        () -> filter.select(
+                                nodes(request, found, node -> node.matchesNodeMeta(request.params())),
+                                _ -> true,
+                                node -> node.json(request.datacenter()))));
     }
 
     private static List<InstanceState> on(ConsulRequest request, ServiceReads.Result found, String node) {

@@ -1,16 +1,26 @@
 package dev.store.server.compat.consul.filter;
 
+import com.google.common.collect.FluentIterable;
+import com.google.common.collect.Lists;
 import com.google.re2j.Pattern;
+import dev.store.api.internal.WorkBudget;
+import dev.store.api.text.RegexText;
 import dev.store.server.compat.consul.protocol.ConsulException;
 import dev.store.server.compat.consul.protocol.ConsulJson;
+import dev.store.server.compat.consul.protocol.ConsulResponse;
 import dev.store.server.compat.consul.request.ConsulRequest;
+import dev.store.server.core.collections.LazyLists;
 import dev.store.server.core.json.LenientJson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * A {@code ?filter=} expression, such as {@code Service.Meta.zone == "a" and "web" in Service.Tags}, as a predicate on
@@ -19,6 +29,9 @@ import tools.jackson.databind.JsonNode;
 public final class ConsulFilter implements Predicate<JsonNode> {
     private static final Set<String> TRUE = Set.of("1", "t", "T", "true", "TRUE", "True");
     private static final Set<String> FALSE = Set.of("0", "f", "F", "false", "FALSE", "False");
+
+    private static final long VALUE_STEPS = 10;
+    private static final ConsulFilter NONE = new ConsulFilter(_ -> true);
 
     private final Predicate<JsonNode> test;
 
@@ -29,7 +42,33 @@ public final class ConsulFilter implements Predicate<JsonNode> {
     /** Parses the request's filter for objects of a type. Without a filter, every object matches. */
     public static ConsulFilter of(ConsulRequest request, FilterType type) {
         String text = request.params().text("filter");
-        return text.isBlank() ? new ConsulFilter(object -> true) : new FilterParser(text, type).parse();
+        return text.isBlank() ? NONE : new FilterParser(text, type).parse();
+    }
+
+    /**
+     * Builds the JSON of a filtered response within a budget. Most filters are cheap, so the work pool is used only for the others.
+     * The response's builder must apply the filter at once, not while the list is sent.
+     */
+    public static CompletableFuture<ConsulResponse> withinBudget(ConsulRequest request, ConsulResponse response) {
+        Supplier<JsonNode> json = response.json();
+        if (json == null || request.params().text("filter").isBlank()) {
+            return response.completed();
+        }
+        return response.compute(request.context(), () -> WorkBudget.attempt(WorkBudget.INLINE_STEPS, json))
+                .thenCompose(cheap -> cheap.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> request.backend()
+                                .compute(request, () -> WorkBudget.limit("the filter", WorkBudget.STEPS, json))))
+                .thenApply(response::withJson);
+    }
+
+    /** The matching objects. They are rendered again when they are read, so they are never in memory together. */
+    @SuppressWarnings("ReferenceEquality")
+    public <T> Iterable<ObjectNode> select(List<T> all, Predicate<T> wanted, Function<T, ObjectNode> render) {
+        if (this == NONE) {
+            return FluentIterable.from(all).filter(wanted::test).transform(render::apply);
+        }
+        return Lists.transform(
+                LazyLists.filter(all, one -> wanted.test(one) && test(render.apply(one))), render::apply);
     }
 
     @Override
@@ -94,7 +133,7 @@ public final class ConsulFilter implements Predicate<JsonNode> {
         /** Whether a list has an element, a map has a key, or a string has a substring. */
         Predicate<JsonNode> contains(String value, boolean negated) {
             Predicate<JsonNode> has = switch (kind()) {
-                case STRING -> found -> found.asString("").contains(value);
+                case STRING -> found -> hasSubstring(found.asString(""), value);
                 case MAP -> found -> found.has(value);
                 case LIST -> {
                     if (!FilterType.STRING.equals(types.get(path.size()).element())) {
@@ -108,11 +147,16 @@ public final class ConsulFilter implements Predicate<JsonNode> {
             return match(has, false, negated);
         }
 
+        private static boolean hasSubstring(String text, String part) {
+            WorkBudget.spend((long) text.length() * part.length() / 16);
+            return text.contains(part);
+        }
+
         Predicate<JsonNode> matches(Pattern pattern, boolean negated) {
             if (kind() != FilterType.Kind.STRING) {
                 throw wrongOperator("matches");
             }
-            return match(found -> pattern.matcher(found.asString("")).find(), false, negated);
+            return match(found -> RegexText.find(pattern, found.asString("")), false, negated);
         }
 
         Predicate<JsonNode> isEmpty(boolean negated) {
@@ -129,7 +173,10 @@ public final class ConsulFilter implements Predicate<JsonNode> {
          * @param absent the result of the operator, before negation, if a map lacks the selected key
          */
         private Predicate<JsonNode> match(Predicate<JsonNode> operator, boolean absent, boolean negated) {
-            Predicate<JsonNode> test = negated ? operator.negate() : operator;
+            Predicate<JsonNode> test = value -> {
+                WorkBudget.spend(VALUE_STEPS);
+                return operator.test(value) != negated;
+            };
             for (int depth = path.size() - 1; depth >= 0; depth--) {
                 String name = path.get(depth);
                 Predicate<JsonNode> inner = test;
@@ -143,6 +190,7 @@ public final class ConsulFilter implements Predicate<JsonNode> {
         }
 
         private static boolean any(JsonNode list, Predicate<JsonNode> test) {
+            WorkBudget.spend(VALUE_STEPS * list.size());
             return StreamSupport.stream(list.spliterator(), false).anyMatch(test);
         }
 

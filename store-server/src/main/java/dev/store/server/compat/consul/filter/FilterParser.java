@@ -1,5 +1,6 @@
 package dev.store.server.compat.consul.filter;
 
+import dev.store.api.internal.WorkBudget;
 import dev.store.api.text.RegexText;
 import dev.store.server.compat.consul.filter.ConsulFilter.Selector;
 import dev.store.server.compat.consul.protocol.ConsulException;
@@ -62,7 +63,8 @@ public final class FilterParser {
                             : new Token(unquoted(quoted), true));
             from = matcher.end();
         }
-        Predicate<JsonNode> whole = or();
+        Predicate<JsonNode> whole = WorkBudget.attempt(WorkBudget.INLINE_STEPS, this::or)
+                .orElseThrow(() -> syntaxError("fewer or smaller regular expressions"));
         if (position < tokens.size()) {
             throw syntaxError("and, or or the end, not " + ConsulJson.quoteForError(tokens.get(position).text));
         }

@@ -89,9 +89,18 @@ public record ConsulResponse(
         ListBody.retain(request, estimatedBytes);
         Supplier<ConsulResponse> serialized = () -> new ConsulResponse(
                 status, null, ListBody.of(new JsonChunks(tree.get(), pretty)), type, 0, index, headers);
+        return compute(request, serialized);
+    }
+
+    /** Runs work that is proportional to the body: on this thread, unless the body is large. */
+    public <T> CompletableFuture<T> compute(ServiceRequestContext request, Supplier<T> work) {
         return estimatedBytes < LargeHttpResponses.BYTES
-                ? serialized.get().completed()
-                : CompletableFuture.supplyAsync(serialized, request.blockingTaskExecutor());
+                ? CompletableFuture.completedFuture(work.get())
+                : CompletableFuture.supplyAsync(work, request.blockingTaskExecutor());
+    }
+
+    public ConsulResponse withJson(JsonNode built) {
+        return new ConsulResponse(status, () -> built, body, type, estimatedBytes, index, headers);
     }
 
     public CompletableFuture<ConsulResponse> completed() {

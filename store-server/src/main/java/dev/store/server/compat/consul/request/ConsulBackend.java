@@ -50,6 +50,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -102,6 +103,14 @@ public final class ConsulBackend {
 
     public AdapterCalls calls() {
         return calls;
+    }
+
+    /** Runs a computation on the work pool. It stops when the client disconnects. */
+    public <T> CompletableFuture<T> compute(ConsulRequest request, Supplier<T> work) {
+        Caller client = Caller.anonymous(request.callerAddress(), Caller.STORE)
+                .in(request.namespace())
+                .until(request.context().log()::isComplete);
+        return request.onEventLoop(context.reads().pool().work().submit(client, work));
     }
 
     /** The namespace of a request, never empty; fails if it is not a valid name. */

@@ -5,6 +5,7 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
+import dev.store.api.internal.WorkBudget;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
@@ -39,6 +40,8 @@ public final class ContentParser {
     private static final Set<ByteString> UTF16_BOMS = Set.of(
             ByteString.copyFrom(new byte[] {(byte) 0xff, (byte) 0xfe}),
             ByteString.copyFrom(new byte[] {(byte) 0xfe, (byte) 0xff}));
+
+    private static final long BYTE_STEPS = 20;
 
     private ContentParser() {}
 
@@ -113,6 +116,7 @@ public final class ContentParser {
     }
 
     private static @Nullable JsonNode parse(ConfigType type, ByteString content) throws Malformed {
+        WorkBudget.spend(BYTE_STEPS * content.size());
         String text = stripBom(utf8(content));
         try {
             return switch (type) {

@@ -4,6 +4,7 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
+import dev.store.api.internal.WorkBudget;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
 import dev.store.raft.Caller;
@@ -95,7 +96,11 @@ public final class PlaceholderResolver {
     public String resolve(EntryName name, ConfigType type, String content) {
         List<String> chain = new ArrayList<>();
         chain.add(name.toString());
-        return replace(content, type, chain);
+        return WorkBudget.attempt(WorkBudget.STEPS, () -> replace(content, type, chain))
+                .orElseThrow(
+                        () -> unresolved(
+                                "placeholders of " + name
+                                        + ": replacing them takes too much work (expected: fewer placeholders, or smaller entries that they refer to)"));
     }
 
     private String replace(String text, ConfigType type, List<String> chain) {
@@ -210,6 +215,7 @@ public final class PlaceholderResolver {
         ConfigType type = whole != null
                 ? ConfigTypes.of(target.entry)
                 : node != null && node.isContainer() ? ConfigType.CONFIG_TYPE_JSON : ConfigType.CONFIG_TYPE_TEXT;
+        WorkBudget.spend(raw.length());
         chain.add(reference);
         // A password is inserted as it is, even if it looks like a placeholder.
         boolean verbatim = target.entry.getSecret();

@@ -11,7 +11,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.HeapScale;
 import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.read.BulkReads;
-import dev.store.server.core.read.ReadPool;
+import dev.store.server.core.read.WorkPool;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
@@ -35,8 +35,8 @@ public final class PlanService implements AutoCloseable {
     private final Quotas quotas;
     private final BulkReads bulk;
     private final Uploads uploads = new Uploads(HeapScale.cacheBytes(), System::nanoTime);
-    /** A large plan computes for many seconds, so it must not hold a thread that ordinary reads need. */
-    private final ReadPool planners = new ReadPool(2, 32);
+    /** A large plan computes for many seconds, so it must not hold a thread that publications need. */
+    private final WorkPool planners = new WorkPool("store-plan", 2, 32);
 
     public PlanService(ConfigContext context, Quotas quotas) {
         this.quotas = quotas;
@@ -56,7 +56,9 @@ public final class PlanService implements AutoCloseable {
         Uploads.Progress progress = uploads.advance(
                 key,
                 request,
-                parts -> planners.submit(() -> new Planner(context, quotas, caller, options, parts).plan()));
+                // A plan outlasts this call. Its upload cancels it when the client stops polling.
+                parts -> planners.submit(
+                        caller.until(Caller.NEVER), () -> new Planner(context, quotas, caller, options, parts).plan()));
         CompletableFuture<MadePlan> plan = progress.plan();
         if (plan == null) {
             return CompletableFuture.completedFuture(
@@ -65,7 +67,7 @@ public final class PlanService implements AutoCloseable {
         return plan.thenApply(Optional::of)
                 .completeOnTimeout(Optional.empty(), WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .thenCompose(made -> made.isPresent()
-                        ? page(made.get(), request)
+                        ? page(caller, made.get(), request)
                         : CompletableFuture.completedFuture(
                                 unfinished().setPending(true).build()))
                 .whenComplete((response, failure) -> {
@@ -90,13 +92,13 @@ public final class PlanService implements AutoCloseable {
         return ConfigPlanResponse.newBuilder().setHeader(context.headers().at(0));
     }
 
-    private CompletableFuture<ConfigPlanResponse> page(MadePlan plan, ConfigPlanRequest request) {
+    private CompletableFuture<ConfigPlanResponse> page(Caller caller, MadePlan plan, ConfigPlanRequest request) {
         if (request.getOffset() > 0
                 && !request.getPlanId().equals(plan.summary().getPlanId())) {
             throw new StoreException(
                     ErrorCode.VERSION_CONFLICT, "the namespace has changed while the plan was read; plan again");
         }
-        return bulk.read(LOCAL, view -> plan.page(request.getOffset(), new ConfigKeyspaceReader(view)));
+        return bulk.compute(caller, LOCAL, view -> plan.page(request.getOffset(), new ConfigKeyspaceReader(view)));
     }
 
     /** Forgets the sources of clients that are gone. Call it periodically. */

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class Uploads {
     private static final long IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** A client that waits for a planner polls every second. */
+    private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     /** Counted for each upload, which bounds their number. */
     private static final long UPLOAD_BYTES = 32 << 10;
     /** Counted for each name, for the objects of its draft and its plan. */
@@ -42,6 +45,12 @@ final class Uploads {
 
         @Nullable
         CompletableFuture<MadePlan> plan;
+
+        /** Whether the client is gone. If so, the planner stops. */
+        boolean expire(long nowNanos) {
+            long idle = nowNanos - usedNanos;
+            return (idle > POLL_NANOS && plan != null && plan.cancel(false)) || idle > IDLE_NANOS;
+        }
     }
 
     private final long maxBytes;
@@ -111,6 +120,6 @@ final class Uploads {
     /** Removes the uploads of clients that are gone. */
     synchronized void expire() {
         long now = nanoTime.getAsLong();
-        uploads.values().removeIf(upload -> now - upload.usedNanos > IDLE_NANOS);
+        uploads.values().removeIf(upload -> upload.expire(now));
     }
 }

@@ -66,7 +66,8 @@ public final class BreakageWarnings<T extends Message> implements Change<T> {
                     .build();
             return context.records().reads().open(local).thenApply(view -> {
                 warnings = context.pool()
-                        .submit(() -> check(versions, view))
+                        .work()
+                        .submit(caller, () -> check(versions, view))
                         .whenComplete((found, failure) -> view.close());
                 return plan;
             });

@@ -208,7 +208,7 @@ public final class CanaryChanges {
         private CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> planInPool(
                 long revision, BaseStates bases, @Nullable ConfigEntry kept, boolean withStep) {
             EntryState state = bases.state(name);
-            return context.pool().submit(() -> {
+            return context.pool().work().submit(caller, () -> {
                 RecordCommand command = RecordCommand.by(caller);
                 bases.claim(command, name);
                 command.whenModifiedAt(name.key(RecordKind.CONFIG_GRAY), state.canaryModRevision());
@@ -356,7 +356,7 @@ public final class CanaryChanges {
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
                 EntryState state = activeCanary(name, request);
                 return content(state)
-                        .thenCompose(version -> context.pool().submit(() -> {
+                        .thenCompose(version -> context.pool().work().submit(caller, () -> {
                             context.validator().content(name, opened(name, version), AssumedSchemas.NONE);
                             RecordCommand command = RecordCommand.by(caller);
                             context.validator().authorize(caller, PROMOTE, Map.of(name, version), command, revision);

@@ -59,7 +59,8 @@ public final class DraftValidation {
                 .fresh(ReadOptions.getDefaultInstance())
                 .thenCompose(revision -> context.records()
                         .reads()
-                        .large(
+                        .compute(
+                                caller,
                                 ReadOptions.newBuilder()
                                         .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                                         .setAtLeastRevision(revision)

@@ -38,7 +38,7 @@ public final class DryRun {
                     .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                     .setAtLeastRevision(revision)
                     .build();
-            return context.records().reads().large(local, view -> {
+            return context.records().reads().compute(order.by(), local, view -> {
                 ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
                 ConfigPublishResponse.Builder response = ConfigPublishResponse.newBuilder()
                         .setHeader(context.headers().at(stored.revision()));

@@ -70,6 +70,9 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
     /** One entry to publish. */
     public record Item(EntryName name, ConfigDraft draft) {}
 
+    /** The most drafts that are validated on an event loop. */
+    private static final int INLINE_DRAFTS = 4;
+
     private final ConfigContext context;
     private final Request order;
     private final Set<String> warnings = new ConcurrentSkipListSet<>();
@@ -99,9 +102,10 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
                 .thenCompose(known -> context.expiry()
                         .oldestToKeep(order.drafts.stream().map(Item::name).toList()))
                 .thenCompose(young -> {
-                    boolean heavy = order.drafts.stream().anyMatch(this::heavy);
+                    boolean heavy = order.drafts.size() > INLINE_DRAFTS
+                            || order.drafts.stream().anyMatch(this::heavy);
                     return heavy
-                            ? context.pool().submit(() -> plan(revision, young))
+                            ? context.pool().work().submit(order.by, () -> plan(revision, young))
                             : CompletableFuture.completedFuture(plan(revision, young));
                 });
     }

@@ -100,6 +100,9 @@ public final class PublishValidator {
     /** Whether validating the content may take too long to run on an event loop. */
     boolean isExpensive(EntryName name, ConfigType type, ByteString content) {
         return (type != ConfigType.CONFIG_TYPE_TEXT && content.size() > 8 * 1024)
+                // Aliases can expand a few lines to megabytes.
+                || (type == ConfigType.CONFIG_TYPE_YAML
+                        && content.toStringUtf8().contains("*"))
                 || rules.containsKey(name.group())
                 || hasSchema(name);
     }

@@ -36,7 +36,7 @@ public final class ReferenceAudit {
     private final ReferenceGraph graph;
     private final ReferenceCheck check;
 
-    /** Creates an audit for one read on the read pool. */
+    /** Creates an audit for one computation on the work pool. */
     public ReferenceAudit(ConfigContext context, Caller caller, KeyspaceView view) {
         this.context = context;
         this.view = view;
@@ -54,7 +54,7 @@ public final class ReferenceAudit {
                 ReferenceReport.newBuilder().setIncomplete(true).build();
         return context.records()
                 .reads()
-                .large(local, view -> new ReferenceAudit(context, caller, view).report())
+                .compute(caller, local, view -> new ReferenceAudit(context, caller, view).report())
                 .exceptionally(failure -> unchecked)
                 .completeOnTimeout(unchecked, TIMEOUT.plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS);
     }

@@ -265,7 +265,7 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
     }
 
     private <T> CompletableFuture<T> read(long revision, Function<KeyspaceView, T> read) {
-        return context.records().reads().large(atLeast(revision), read);
+        return context.records().reads().compute(caller, atLeast(revision), read);
     }
 
     private static ReadOptions atLeast(long revision) {

@@ -43,7 +43,10 @@ public final class SchemaChanges {
         ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
         ConfigRequests.schema(request.getSchema());
         return new Attach(
-                caller, target, request, context.pool().submit(() -> JsonSchema.compile(request.getSchema())));
+                caller,
+                target,
+                request,
+                context.pool().work().submit(caller, () -> JsonSchema.compile(request.getSchema())));
     }
 
     private final class Attach implements OptimisticTxnRunner.Change<ConfigSetSchemaResponse> {
@@ -72,7 +75,7 @@ public final class SchemaChanges {
                     .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
                     .setAtLeastRevision(revision)
                     .build();
-            return context.records().reads().large(local, view -> {
+            return context.records().reads().compute(caller, local, view -> {
                 ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
                 List<ConfigViolation> violations =
                         new SchemaViolations(context, caller, stored, schema.join(), warnings).of(target, Set.of());

@@ -88,7 +88,7 @@ final class SchemaViolations {
                         "",
                         "type " + ContentParser.typeName(ConfigTypes.of(entry))
                                 + " cannot be validated against a schema"))
-                : schema.violations(tree);
+                : schema.violations(name.toString(), tree);
         Optional<String> difference = tree != null && found.isEmpty()
                 ? SpringCompatibilityCheck.difference(ConfigTypes.of(entry), entry.getContent(), tree)
                 : Optional.empty();

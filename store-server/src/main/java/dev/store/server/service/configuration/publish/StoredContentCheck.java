@@ -140,7 +140,7 @@ public final class StoredContentCheck {
     }
 
     private CompletableFuture<List<Refusal>> checkAll(Inputs inputs) {
-        return context.records().reads().large(LOCAL, view -> {
+        return context.records().reads().compute(Caller.job("policies"), LOCAL, view -> {
             ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
             latest = inputs.versions.stream()
                     .flatMap(version -> stored

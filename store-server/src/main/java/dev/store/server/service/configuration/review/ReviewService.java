@@ -191,7 +191,7 @@ public final class ReviewService implements BindableService {
     }
 
     private CompletableFuture<ReviewGetResponse> get(Caller caller, ReviewGetRequest request) {
-        return context.config().records().reads().large(request.getRead(), view -> {
+        return context.config().records().reads().compute(caller, request.getRead(), view -> {
             StoredRequest stored = context.reviewers().find(view, caller, request.getId());
             ReviewGetResponse.Builder response = ReviewGetResponse.newBuilder()
                     .setHeader(context.header(view.revision()))

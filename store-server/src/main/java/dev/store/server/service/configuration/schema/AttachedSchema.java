@@ -21,6 +21,11 @@ public final class AttachedSchema {
     /** The compiled schema is many times larger than its text, so it may be dropped under memory pressure. */
     private volatile SoftReference<JsonSchema> compiled = new SoftReference<>(null);
 
+    /** A failed write is planned once more on a newer view, which should not spend a second budget on the same content. */
+    private volatile SoftReference<OverBudget> overBudget = new SoftReference<>(null);
+
+    private record OverBudget(EntryName entry, JsonNode content, StoreException error) {}
+
     public AttachedSchema(EntryName name, ConfigSchemaRecord record, KeyRecord row) {
         this.name = name;
         this.record = record;
@@ -45,9 +50,25 @@ public final class AttachedSchema {
         return schema().violations(content);
     }
 
+    private List<JsonSchema.Violation> violations(EntryName entry, JsonNode content) {
+        OverBudget last = overBudget.get();
+        if (last != null && last.entry.equals(entry) && last.content.equals(content)) {
+            overBudget.clear();
+            throw last.error;
+        }
+        try {
+            return schema().violations(entry.toString(), content);
+        } catch (StoreException e) {
+            if (e.code() == ErrorCode.TOO_LARGE) {
+                overBudget = new SoftReference<>(new OverBudget(entry, content, e));
+            }
+            throw e;
+        }
+    }
+
     /** Rejects content that violates the schema. */
     public void check(EntryName entry, JsonNode content) {
-        List<JsonSchema.Violation> violations = violations(content);
+        List<JsonSchema.Violation> violations = violations(entry, content);
         if (!violations.isEmpty()) {
             JsonSchema.Violation first = violations.get(0);
             String more = violations.size() > 1 ? ", and " + (violations.size() - 1) + " more" : "";
@@ -64,7 +85,9 @@ public final class AttachedSchema {
         JsonSchema known = compiled.get();
         if (known == null) {
             // Concurrent first uses may compile it twice, which is harmless.
-            known = JsonSchema.compile(record.getSchema());
+            known = revision == 0
+                    ? JsonSchema.compile(record.getSchema())
+                    : JsonSchema.compileStored(record.getSchema());
             compiled = new SoftReference<>(known);
         }
         return known;

@@ -3,6 +3,7 @@ package dev.store.server.service.configuration.schema;
 import com.networknt.schema.annotation.Annotation;
 import com.networknt.schema.annotation.Annotations;
 import com.networknt.schema.path.NodePath;
+import dev.store.api.internal.WorkBudget;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.HashMap;
@@ -13,7 +14,7 @@ import java.util.Map;
  * evaluated. Those two read only the annotations of their own value, so the annotations of completed values are dropped.
  */
 final class BoundedAnnotations extends Annotations {
-    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
     private static final long ANNOTATION_BYTES = 256;
     private static final long ELEMENT_BYTES = 48;
 
@@ -31,6 +32,7 @@ final class BoundedAnnotations extends Annotations {
 
     @Override
     public void put(Annotation annotation) {
+        long held = bytes;
         NodePath location = annotation.getInstanceLocation();
         while (!scopes.isEmpty() && !location.startsWith(scopes.getFirst().location())) {
             Scope completed = scopes.pop();
@@ -50,10 +52,7 @@ final class BoundedAnnotations extends Annotations {
             }
         }
         bytes += ANNOTATION_BYTES;
-        if (bytes > MAX_BYTES) {
-            throw new IllegalStateException("unevaluatedProperties and unevaluatedItems need more than " + MAX_BYTES
-                    + " bytes; use fewer branches or a larger heap");
-        }
+        WorkBudget.hold(bytes - held);
         super.put(new Annotation(
                 annotation.getKeyword(),
                 location,

@@ -6,15 +6,21 @@ import com.networknt.schema.OutputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.annotation.Annotations;
 import dev.store.api.Limits;
+import dev.store.api.internal.WorkBudget;
 import dev.store.server.service.configuration.schema.JsonSchema.Violation;
 import java.util.AbstractList;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * One validation, in bounded memory. Every value may violate every rule, and the validator would keep each error.
+ * One validation, in bounded time and memory. Every value may violate every rule, and the validator would keep each error.
  *
  * <p>A keyword such as {@code anyOf} or {@code not} installs a list of its own for the errors of a branch. The verdict
  * depends only on whether that list is empty, so all errors but one can be dropped.
@@ -31,6 +37,25 @@ final class BoundedEvaluation extends ExecutionContext {
     /** Each failed branch takes a reference until its keyword completes, and recursion multiplies the branches. */
     private static final int MAX_FAILED_BRANCHES = 2_000_000;
 
+    private static final long KEYWORD_STEPS = 200;
+
+    /** A verdict is remembered if it took at least this many keywords. */
+    private static final int REMEMBERED_KEYWORDS = 32;
+
+    private static final int MAX_VERDICTS = 50_000;
+
+    /** The keywords whose subschemas apply to the children of a value, not to the value itself. */
+    private static final Set<String> DESCENDING = Set.of(
+            "properties",
+            "patternProperties",
+            "additionalProperties",
+            "unevaluatedProperties",
+            "items",
+            "prefixItems",
+            "additionalItems",
+            "unevaluatedItems",
+            "contains");
+
     /** Stands for errors whose details were dropped. */
     private static final Error OMITTED =
             Error.builder().message("does not satisfy the schema").build();
@@ -38,7 +63,24 @@ final class BoundedEvaluation extends ExecutionContext {
     private final List<Violation> violations = new ArrayList<>();
     private final Annotations annotations = new BoundedAnnotations();
     private final Errors reported = new Errors(new ArrayList<>(), 0, 0);
+    private final Map<Use, Boolean> verdicts = new HashMap<>();
+    private final boolean remembers;
     private Errors current = reported;
+    private long keywords;
+
+    /** A reference and the value that it is applied to. Comparing values by content would take too long. */
+    private record Use(RememberedRef reference, JsonNode value) {
+        @Override
+        @SuppressWarnings("ReferenceEquality")
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Use use && reference == use.reference && value == use.value;
+        }
+
+        @Override
+        public int hashCode() {
+            return 31 * System.identityHashCode(reference) + System.identityHashCode(value);
+        }
+    }
 
     private static final class LimitReached extends RuntimeException {
         private static final long serialVersionUID = 1L;
@@ -48,19 +90,67 @@ final class BoundedEvaluation extends ExecutionContext {
         }
     }
 
-    private BoundedEvaluation(Schema schema) {
+    private BoundedEvaluation(Schema schema, boolean remembers) {
         super(schema.createExecutionContext().getExecutionConfig());
+        this.remembers = remembers;
     }
 
-    /** Returns the first violations of the content. */
-    static List<Violation> violations(Schema schema, JsonNode content) {
-        BoundedEvaluation evaluation = new BoundedEvaluation(schema);
+    /**
+     * Returns the first violations of the content.
+     *
+     * @param remembers whether each reference always has the same target, so that its verdicts can be remembered
+     */
+    static List<Violation> violations(Schema schema, JsonNode content, boolean remembers) {
+        BoundedEvaluation evaluation = new BoundedEvaluation(schema, remembers);
         try {
             schema.validate(evaluation, content, OutputFormat.DEFAULT);
         } catch (LimitReached e) {
             // Report the violations found so far.
         }
         return evaluation.violations;
+    }
+
+    /** The validator calls this before each keyword. */
+    @Override
+    public void evaluationPathAddLast(String token) {
+        keywords++;
+        WorkBudget.spend(KEYWORD_STEPS);
+        super.evaluationPathAddLast(token);
+    }
+
+    /** Evaluates a reference, unless its verdict on this value is known and nothing else is needed. */
+    void once(RememberedRef reference, JsonNode value, Runnable evaluation) {
+        Use use = new Use(reference, value);
+        Boolean valid = verdicts.get(use);
+        if (valid != null && (valid || !current.isReported()) && !needsAnnotations()) {
+            if (!valid) {
+                current.add(OMITTED);
+            }
+            return;
+        }
+        long keywordsBefore = keywords;
+        long errorsBefore = current.offered;
+        evaluation.run();
+        if (remembers && keywords - keywordsBefore >= REMEMBERED_KEYWORDS) {
+            if (verdicts.size() == MAX_VERDICTS) {
+                verdicts.clear();
+            }
+            verdicts.put(use, current.offered == errorsBefore);
+        }
+    }
+
+    /** Whether an enclosing schema of the same value will ask which of its properties or items were evaluated. */
+    private boolean needsAnnotations() {
+        // Each open schema is evaluating one keyword.
+        Iterator<Schema> schemas = getEvaluationSchema().descendingIterator();
+        Iterator<Object> open = getEvaluationSchemaPath().descendingIterator();
+        while (schemas.hasNext() && !(open.next() instanceof String keyword && DESCENDING.contains(keyword))) {
+            JsonNode schema = schemas.next().getSchemaNode();
+            if (schema.has("unevaluatedProperties") || schema.has("unevaluatedItems")) {
+                return true;
+            }
+        }
+        return false;
     }
 
     @Override
@@ -119,16 +209,24 @@ final class BoundedEvaluation extends ExecutionContext {
         private long bytes;
         private int count;
 
+        /** Includes the errors that were dropped. */
+        private long offered;
+
         Errors(List<Error> list, long bytes, int count) {
             this.list = list;
             this.bytes = bytes;
             this.count = count;
         }
 
-        @Override
         @SuppressWarnings("ReferenceEquality")
+        boolean isReported() {
+            return this == reported;
+        }
+
+        @Override
         public boolean add(Error error) {
-            if (this == reported) {
+            offered++;
+            if (isReported()) {
                 report(error);
                 list.add(OMITTED);
                 if (list.size() == MAX_VIOLATIONS) {

@@ -14,21 +14,27 @@ import com.networknt.schema.regex.RegularExpression;
 import com.networknt.schema.regex.RegularExpressionFactory;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.internal.WorkBudget;
 import dev.store.api.text.RegexText;
 import dev.store.server.core.json.LenientJson;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.JsonContent;
 import dev.store.server.service.configuration.request.ConfigRequests;
+import java.lang.ref.SoftReference;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 
 /**
  * A compiled JSON Schema. References must point inside the schema, so no file or URL is ever read. Patterns use RE2,
- * which runs in linear time.
+ * which runs in linear time. Compiling and each validation have a {@link WorkBudget}.
  */
 public final class JsonSchema {
     private static final Set<String> REFERENCES = Set.of("$ref", "$dynamicRef", "$recursiveRef");
@@ -48,12 +54,32 @@ public final class JsonSchema {
 
     private final Schema schema;
 
-    private JsonSchema(Schema schema) {
+    private final boolean hasFixedTargets;
+
+    private JsonSchema(Schema schema, boolean hasFixedTargets) {
         this.schema = schema;
+        this.hasFixedTargets = hasFixedTargets;
     }
 
-    /** Compiles a schema. Fails with {@code SCHEMA_MALFORMED} if it is invalid. */
+    /** Compiles a new schema. Fails with {@code SCHEMA_MALFORMED} if it is invalid or too large. */
     public static JsonSchema compile(ByteString text) {
+        return withinBudget(text, /* isNew= */ true);
+    }
+
+    /** Compiles a stored schema, whose patterns need not fit into memory together. */
+    static JsonSchema compileStored(ByteString text) {
+        return withinBudget(text, /* isNew= */ false);
+    }
+
+    private static JsonSchema withinBudget(ByteString text, boolean isNew) {
+        try {
+            return WorkBudget.limit("compiling it", WorkBudget.STEPS, () -> compile(text, isNew));
+        } catch (StoreException e) {
+            throw e.code() == ErrorCode.TOO_LARGE ? malformed(": " + e.getMessage()) : e;
+        }
+    }
+
+    private static JsonSchema compile(ByteString text, boolean isNew) {
         JsonNode node;
         try {
             node = JsonContent.parse(ContentParser.utf8(text));
@@ -65,11 +91,14 @@ public final class JsonSchema {
             throw malformed(": " + node.getNodeType().name().toLowerCase(Locale.ROOT) + " (expected: an object)");
         }
         SpecificationVersion version = version(node);
-        checkParts(node);
+        Set<String> patterns = checkParts(node);
+        if (isNew) {
+            patterns.forEach(regex -> compilePattern(regex, RegexText::compile));
+        }
         try {
             SchemaRegistry registry = registry(version);
-            List<Violation> errors =
-                    BoundedEvaluation.violations(registry.getSchema(SchemaLocation.of(version.getDialectId())), node);
+            List<Violation> errors = BoundedEvaluation.violations(
+                    registry.getSchema(SchemaLocation.of(version.getDialectId())), node, /* remembers= */ false);
             if (!errors.isEmpty()) {
                 Violation first = errors.get(0);
                 throw malformed(" at \"" + first.path() + "\": " + first.reason() + " (expected: a schema of "
@@ -77,7 +106,7 @@ public final class JsonSchema {
             }
             Schema schema = registry.getSchema(node);
             schema.initializeValidators();
-            return new JsonSchema(schema);
+            return new JsonSchema(schema, hasFixedTargets(node));
         } catch (StoreException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
@@ -86,10 +115,27 @@ public final class JsonSchema {
         }
     }
 
-    /** The schema violations of some content. */
+    /** The target of a dynamic reference depends on the path to it only if the schema has parts with ids of their own. */
+    private static boolean hasFixedTargets(JsonNode root) {
+        return (root.findValue("$dynamicRef") == null && root.findValue("$recursiveRef") == null)
+                || root.valueStream()
+                        .allMatch(part -> part.findValue("$id") == null && part.findValue("$schema") == null);
+    }
+
+    /** The schema violations of some content. Fails with {@code TOO_LARGE} if finding them exceeds the budget. */
     public List<Violation> violations(JsonNode content) {
+        return violations("the content", content);
+    }
+
+    /** Like the other overload, with a name for the content in that error. */
+    public List<Violation> violations(String name, JsonNode content) {
+        return WorkBudget.limit(
+                "validating " + name + " against its schema", WorkBudget.STEPS, () -> evaluate(content));
+    }
+
+    private List<Violation> evaluate(JsonNode content) {
         try {
-            return BoundedEvaluation.violations(schema, content);
+            return BoundedEvaluation.violations(schema, content, hasFixedTargets);
         } catch (RuntimeException | StackOverflowError e) {
             return List.of(new Violation("", "the schema cannot be evaluated: " + e));
         }
@@ -124,7 +170,9 @@ public final class JsonSchema {
                         + "\" (expected: the id of draft 2020-12, 2019-09, 7, 6 or 4)"));
     }
 
-    private static void checkParts(JsonNode root) {
+    /** Checks the references, and returns the patterns. */
+    private static Set<String> checkParts(JsonNode root) {
+        Set<String> patterns = new LinkedHashSet<>();
         ArrayDeque<JsonNode> left = new ArrayDeque<>();
         left.add(root);
         while (!left.isEmpty()) {
@@ -138,20 +186,34 @@ public final class JsonSchema {
                             + "\" (expected: a reference within the schema, starting with '#')");
                 }
                 if (field.getKey().equals("pattern") && value.isString()) {
-                    pattern(value.asString());
+                    patterns.add(value.asString());
                 }
                 if (field.getKey().equals("patternProperties")) {
-                    value.propertyNames().forEach(JsonSchema::pattern);
+                    patterns.addAll(value.propertyNames());
                 }
             }
             node.forEach(left::push);
         }
+        return patterns;
     }
 
+    /** A pattern is compiled again at its first use, so that a validation pays only for the patterns that it needs. */
     private static RegularExpression pattern(String regex) {
+        var _ = compilePattern(regex, RegexText::compileBriefly);
+        AtomicReference<SoftReference<Pattern>> compiled = new AtomicReference<>(new SoftReference<>(null));
+        return text -> {
+            Pattern pattern = Objects.requireNonNull(compiled.get()).get();
+            if (pattern == null) {
+                pattern = RegexText.compileStored(regex);
+                compiled.set(new SoftReference<>(pattern));
+            }
+            return RegexText.find(pattern, text);
+        };
+    }
+
+    private static Pattern compilePattern(String regex, Function<String, Pattern> compiler) {
         try {
-            Pattern pattern = RegexText.compile(regex);
-            return text -> pattern.matcher(text).find();
+            return compiler.apply(regex);
         } catch (PatternSyntaxException e) {
             throw malformed(": pattern \"" + ConfigRequests.abbreviate(regex) + "\": " + e.getDescription()
                     + " (expected: an RE2 regular expression)");

@@ -12,6 +12,7 @@ import com.networknt.schema.keyword.Keyword;
 import com.networknt.schema.keyword.KeywordType;
 import com.networknt.schema.keyword.KeywordValidator;
 import com.networknt.schema.path.NodePath;
+import dev.store.api.internal.WorkBudget;
 import dev.store.server.core.json.LenientJson;
 import java.math.BigDecimal;
 import java.util.HashSet;
@@ -37,6 +38,11 @@ import tools.jackson.databind.node.StringNode;
  * version 2, even where those depart from the specification.
  */
 final class StableKeywords {
+    /** The memory of a compiled keyword, and of each subschema or item in its value. */
+    private static final long PART_BYTES = 200;
+
+    private static final long ITEM_STEPS = 20;
+
     private static final Map<Dialect, Dialect> DIALECTS = new ConcurrentHashMap<>();
 
     private StableKeywords() {}
@@ -50,24 +56,39 @@ final class StableKeywords {
     private static Dialect replaceKeywords(Dialect draft) {
         Dialect.Builder builder = Dialect.builder(draft).formats(StableFormats::replace);
         for (Keyword keyword : draft.getKeywords().values()) {
-            if (keyword instanceof KeywordType type && type != KeywordType.FORMAT) {
-                builder.keyword(new Replacement(type));
+            if (!keyword.getValue().equals(KeywordType.FORMAT.getValue())) {
+                builder.keyword(new Replacement(keyword));
             }
         }
         return builder.build();
     }
 
-    private record Replacement(KeywordType type) implements Keyword {
+    private record Replacement(Keyword original) implements Keyword {
         @Override
         public String getValue() {
-            return type.getValue();
+            return original.getValue();
         }
 
         @Override
         public KeywordValidator newValidator(
-                SchemaLocation location, JsonNode value, Schema parent, SchemaContext context) {
-            Use use = new Use(type, location, value, parent, context);
-            return switch (type) {
+                SchemaLocation location, JsonNode value, Schema parent, SchemaContext context) throws Exception {
+            charge(location, value);
+            return original instanceof KeywordType type
+                    ? replace(new Use(type, location, value, parent, context))
+                    : original.newValidator(location, value, parent, context);
+        }
+
+        /** Each distinct reference compiles its own copy of its target, so the size of the text is no bound. */
+        private static void charge(SchemaLocation location, JsonNode value) {
+            long idBytes = String.valueOf(location.getAbsoluteIri()).length();
+            long bytes = (1L + value.size()) * (PART_BYTES + idBytes);
+            WorkBudget.hold(bytes);
+            WorkBudget.spend(bytes);
+        }
+
+        private static KeywordValidator replace(Use use) {
+            JsonNode value = use.value();
+            return switch (use.type()) {
                 case TYPE -> new Type(use.original(value));
                 case CONST -> constant(use);
                 case ENUM -> enumeration(use);
@@ -81,7 +102,8 @@ final class StableKeywords {
                 case MAX_LENGTH, MAX_PROPERTIES -> use.original(IntNode.valueOf(count(value, Integer.MAX_VALUE)));
                 case CONTAINS -> new StableContains(use);
                 case MIN_CONTAINS, MAX_CONTAINS -> containsBounds(use);
-                case REF -> use.original(StringNode.valueOf(LenientJson.text(value)));
+                case REF -> new RememberedRef(use.original(StringNode.valueOf(LenientJson.text(value))));
+                case DYNAMIC_REF, RECURSIVE_REF -> new RememberedRef(use.original(value));
                 case CONTENT_ENCODING, CONTENT_MEDIA_TYPE -> use.original(StringNode.valueOf(value.stringValue("")));
                 case REQUIRED -> use.original(names(value));
                 case DEPENDENCIES, DEPENDENT_REQUIRED -> {
@@ -185,11 +207,13 @@ final class StableKeywords {
                 .valueStream()
                 .map(value -> value.isNumber() ? value.asString() : value.toString())
                 .collect(Collectors.joining(", ", "[", "]"));
+        WorkBudget.hold(listed.length());
         return rule(use, listed, node -> allowed.contains(enumKey(node)));
     }
 
     /** 1 equals 1.0 as a value and as an item of an array, but not at a deeper level or in an object. */
     private static Object enumKey(JsonNode value) {
+        WorkBudget.spend(ITEM_STEPS);
         return value.isArray()
                 ? value.valueStream().map(StableKeywords::itemKey).toList()
                 : itemKey(value);
@@ -207,6 +231,7 @@ final class StableKeywords {
             public void validate(ExecutionContext execution, JsonNode node, JsonNode root, NodePath path) {
                 Set<JsonNode> seen = new HashSet<>();
                 for (JsonNode item : unique ? node : List.<JsonNode>of()) {
+                    WorkBudget.spend(ITEM_STEPS);
                     if (!seen.add(item)) {
                         report(execution, path, getKeyword());
                     }

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Turns the states of one revision into the changes for a resolving subscriber. The stream's pump calls all methods.
- * Between {@link #load} and the completion of its future, a thread of the read pool owns the steps and the filter.
+ * Between {@link #load} and the completion of its future, a thread of the work pool owns the steps and the filter.
  *
  * <p>No change of a used entry is missed: {@link #finish} first registers the subscriber for the entries that a resolution
  * has used, and then compares their versions with the view. A change is thus either queued or seen in that comparison.
@@ -119,9 +119,9 @@ final class ResolvedChanges {
         return take(null);
     }
 
-    /** Resolves the next entries on the read pool. */
+    /** Resolves the next entries on the work pool. */
     CompletableFuture<Part> load(long revision) {
-        return context.readForStream(revision, stored -> take(resolver(stored)));
+        return context.readForStream(caller, revision, stored -> take(resolver(stored)));
     }
 
     private EntryResolver resolver(ConfigKeyspaceReader stored) {

@@ -88,17 +88,19 @@ public record SubscriberContext(
     }
 
     /**
-     * Reads at a revision, or at the oldest later one that is not compacted. One change can wake all subscribers, so the
-     * read does not count against the queue of the read pool. A stream has only one such read at a time.
+     * Computes at a revision, or at the oldest later one that is not compacted. One change can wake all subscribers, so the
+     * read does not count against the queue of the work pool. A stream has only one such read at a time.
      */
-    <T> CompletableFuture<T> readForStream(long revision, Function<ConfigKeyspaceReader, T> read) {
+    <T> CompletableFuture<T> readForStream(Caller caller, long revision, Function<ConfigKeyspaceReader, T> read) {
         return records.reads()
                 .open(serializable(revision))
-                .thenCompose(view -> CompletableFuture.completedFuture(view)
-                        .thenApplyAsync(
-                                open -> read.apply(
-                                        new ConfigKeyspaceReader(open, Math.max(revision, open.compactRevision()))),
-                                records.reads().pool().forStreams())
+                .thenCompose(view -> records.reads()
+                        .pool()
+                        .work()
+                        .submitForStream(
+                                caller,
+                                () -> read.apply(
+                                        new ConfigKeyspaceReader(view, Math.max(revision, view.compactRevision()))))
                         .whenComplete((done, failure) -> view.close()));
     }
 

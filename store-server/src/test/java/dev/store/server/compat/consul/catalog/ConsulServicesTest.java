@@ -1,5 +1,6 @@
 package dev.store.server.compat.consul.catalog;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.v1.HealthStatus;
@@ -12,6 +13,7 @@ import dev.store.server.compat.consul.ConsulClient;
 import dev.store.server.compat.consul.ConsulClient.Response;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestCluster;
+import java.net.URLEncoder;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -247,5 +249,17 @@ class ConsulServicesTest extends OneNode {
         assertThat(consul.get("catalog/datacenters").body()).isEqualTo("[\"dc1\"]");
         assertThat(consul.get("agent/members").json().get(0).get("Status").asInt())
                 .isEqualTo(1);
+    }
+
+    @Test
+    void anExpensiveFilterGetsAResultOrARefusal() {
+        register(",\"Meta\":{\"m\":\"" + "x".repeat(500) + "\"}");
+        String path = "health/service/" + service + "?filter=";
+        String large = "Service.Meta.m not matches `([yz]{1000}){19}`";
+
+        assertThat(consul.get(path + URLEncoder.encode(large, UTF_8)).json()).hasSize(1);
+        Response refused = consul.get(path + URLEncoder.encode((large + " or ").repeat(50) + large, UTF_8));
+        assertThat(refused.status()).isEqualTo(400);
+        assertThat(refused.body()).contains("fewer or smaller regular expressions");
     }
 }

@@ -38,6 +38,21 @@ class UploadsTest {
     }
 
     @Test
+    void aPlannerIsCancelledWhenItsClientStopsPolling() {
+        CompletableFuture<MadePlan> plan = new CompletableFuture<>();
+        ConfigPlanRequest request = ConfigPlanRequest.newBuilder()
+                .setSource(PlanCalls.source(Map.of("g/e", "x")))
+                .build();
+        uploads.advance(new Uploads.Key("gone", "default", ConfigPlanRequest.getDefaultInstance()), request, _ -> plan);
+
+        uploads.expire();
+        assertThat(plan).isNotDone();
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(11));
+        uploads.expire();
+        assertThat(plan).isCancelled();
+    }
+
+    @Test
     void anAbandonedSourceExpires() {
         send("gone", 0, 1);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(61));
