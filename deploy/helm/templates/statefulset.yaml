@@ -68,7 +68,7 @@ spec:
               rm -rf restoring
               # With code 9, only a master key is missing. The member reports that until it gets the key.
               {{- if .Values.restore.at }}
-              store backup restore --at={{ squote .Values.restore.at }} {{ with .Values.restore.from }}--from={{ . }} {{ end }}--set node.data=restoring || [ $? = 9 ]
+              store backup restore --at={{ squote .Values.restore.at }} {{ with .Values.restore.from }}--from={{ . }} {{ end }}{{ with .Values.restore.accessAt }}--access-at={{ squote . }} {{ end }}--set node.data=restoring || [ $? = 9 ]
               {{- else }}
               store snapshot restore /var/backups/store/{{ .Values.restore.file }} --node.data=restoring || [ $? = 9 ]
               {{- end }}

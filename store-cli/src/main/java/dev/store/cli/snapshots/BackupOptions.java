@@ -48,7 +48,8 @@ final class BackupOptions {
                     tool.file("request"),
                     damage -> new LocalFailure("BACKUP_DAMAGED", damage, "Nothing was changed.", ExitCode.NO));
         } finally {
-            tool.warnings()
+            tool.warnings().stream()
+                    .distinct()
                     .forEach(warning -> context.err().println("store: warning: " + Text.escapeControls(warning)));
         }
     }

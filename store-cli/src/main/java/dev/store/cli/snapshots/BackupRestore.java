@@ -9,8 +9,12 @@ import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import dev.store.cli.print.Json;
+import dev.store.cli.print.Text;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,6 +26,7 @@ import picocli.CommandLine.Option;
         description = {
             "Without a selection, the command creates a node's data directory, which must be empty. Stop all nodes, run it on"
                     + " each voter with the same --at, and start them again.",
+            "Users, roles, tokens and the access mode are taken from the end of the backup, so that no revocation is undone.",
             "With a selection such as --namespace, --group, --prefix, --service or --znode, it shows how that data differs from the backup,"
                     + " and then writes it to the running cluster as new versions."
         },
@@ -33,6 +38,8 @@ import picocli.CommandLine.Option;
         })
 final class BackupRestore extends CallCommand {
 
+    private static final int SHOWN_CHANGES = 20;
+
     @Option(
             names = "--at",
             paramLabel = "MOMENT",
@@ -40,6 +47,15 @@ final class BackupRestore extends CallCommand {
             order = 1,
             description = "A time with its zone, a revision, or `latest`.")
     String at = "";
+
+    @Option(
+            names = "--access-at",
+            paramLabel = "[HISTORY@]MOMENT",
+            order = 39,
+            description =
+                    "Take users, roles, tokens and the access mode from this moment. Tokens and passwords that were revoked later work again.")
+    @Nullable
+    String accessAt;
 
     @Option(
             names = "--drill",
@@ -67,6 +83,9 @@ final class BackupRestore extends CallCommand {
                 throw new IllegalArgumentException(
                         "--drill applies to a data directory (expected: no selection; --dry-run tries a partial restore)");
             }
+            if (accessAt != null) {
+                throw new IllegalArgumentException("--access-at applies to a data directory (expected: no selection)");
+            }
             return super.execute();
         }
         part.requireUnused();
@@ -75,33 +94,65 @@ final class BackupRestore extends CallCommand {
             if (drill) {
                 request.setProperty("drill", "");
             }
+            if (accessAt != null) {
+                request.setProperty("access-at", accessAt);
+            }
             backup.run(context, tool, "restore", request);
             requireComplete(
                     tool,
                     "The rest of " + title(tool) + " is restored into " + tool.result("data")
-                            + ". The node serves the secrets once its file has that key.");
+                            + ". The node serves the secrets once its file has that key.\n"
+                            + String.join("\n", summary(tool)));
             if (json()) {
-                context.println(fields(tool)
-                        .field("member", tool.result("member"))
-                        .field("data", tool.result("data"))
-                        .endObject()
-                        .take());
-                return ExitCode.OK;
+                printJson(tool);
+            } else {
+                context.println("restored " + title(tool) + " into " + tool.result("data") + " for member "
+                        + tool.result("member"));
+                for (String line : summary(tool)) {
+                    context.println(line);
+                }
             }
-            String others = String.join(", ", tool.result("others").lines().toList());
-            context.println("restored " + title(tool) + " into " + tool.result("data") + " for member "
-                    + tool.result("member"));
-            if (at.strip().equals("latest")) {
-                context.println(end(tool));
-            }
-            context.println(
-                    others.isEmpty()
-                            ? "cluster.members names no other node, so this one starts as a single-node cluster."
-                            : "Use --at '" + at + "' --from " + tool.result("history") + " on " + others
-                                    + ". Then start the nodes.");
-            context.println("Users, roles and tokens are those of that moment. Tokens revoked since then work again.");
         }
         return ExitCode.OK;
+    }
+
+    private void printJson(SnapshotToolRun tool) throws IOException {
+        Json document = fields(tool)
+                .field("member", tool.result("member"))
+                .field("data", tool.result("data"))
+                .field("access_mode", tool.result("access-mode"))
+                .field("access_at", tool.result("access-at"))
+                .array("access_changes");
+        tool.result("access-changes").lines().forEach(document::element);
+        context.println(document.endArray().endObject().take());
+    }
+
+    /** Says what the restored node holds, and how the other voters get the same state even if the backup grows. */
+    private List<String> summary(SnapshotToolRun tool) {
+        List<String> lines = new ArrayList<>();
+        boolean latest = at.strip().equals("latest");
+        if (latest || (accessAt == null && tool.result("access-at").startsWith(tool.result("history") + "@"))) {
+            lines.add(end(tool));
+        }
+        String mode = tool.result("access-mode");
+        lines.add("Access mode: " + mode + (mode.equals("enforce") ? "" : ", so every caller has full access")
+                + ". Users, roles and tokens are those of " + tool.result("access-at")
+                + (accessAt == null ? ", the end of the backup." : "; any later revocation is undone."));
+        List<String> changes = tool.result("access-changes").lines().toList();
+        if (!changes.isEmpty()) {
+            lines.add("Changes of access control that are kept: "
+                    + Text.escapeControls(
+                            String.join(", ", changes.subList(0, Math.min(SHOWN_CHANGES, changes.size()))))
+                    + (changes.size() > SHOWN_CHANGES ? ", and more; -o json lists all." : "."));
+        }
+        String others = String.join(", ", tool.result("others").lines().toList());
+        lines.add(
+                others.isEmpty()
+                        ? "cluster.members names no other node, so this one starts as a single-node cluster."
+                        : "Use --at '" + (latest ? Long.toString(tool.revision()) : at) + "' --from "
+                                + tool.result("history") + " --access-at " + tool.result("access-at") + " on " + others
+                                + ". Then start the nodes.");
+        return lines;
     }
 
     @Override

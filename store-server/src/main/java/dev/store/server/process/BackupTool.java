@@ -7,6 +7,8 @@ import dev.store.raft.consensus.snapshot.StateRestore;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Scope;
+import dev.store.raft.keyspace.apply.StoredKeyspace;
+import dev.store.server.service.backup.AccessRestore;
 import dev.store.server.service.backup.BackupException;
 import dev.store.server.service.backup.Backups;
 import dev.store.server.service.backup.Failures;
@@ -180,11 +182,18 @@ final class BackupTool implements Progress {
             throw new IllegalArgumentException("cluster.members: names " + String.join(", ", others)
                     + ", which the copy would call and could join (expected with --drill: no cluster.members)");
         }
-        Replay replay = backups().find(from(), moment());
+        Backups backups = backups();
+        Replay replay = backups.find(from(), moment());
         boolean mayRun = replay.isRecent();
         Path data = settings.node().data();
         try (StateRestore directory = new StateRestore(data)) {
-            Keyspace state = rebuild(replay, directory.scratch());
+            AccessRestore access = AccessRestore.read(
+                    backups, replay, settings.cluster().name(), request.getProperty("access-at"), directory.scratch());
+            StoredKeyspace state = rebuild(replay, directory.scratch());
+            AccessRestore.Carried carried = access.writeTo(state);
+            result.setProperty("access-at", carried.moment());
+            result.setProperty("access-mode", RestoredAccess.mode(state.access(), settings));
+            carried.changes().forEach(change -> add("access-changes", change));
             checkSecrets(
                     state,
                     drill || hasSettingsFile || settings.secrets().keyFile().isPresent());
@@ -211,7 +220,7 @@ final class BackupTool implements Progress {
         }
     }
 
-    private Keyspace rebuild(Replay replay, Path directory) throws IOException {
+    private StoredKeyspace rebuild(Replay replay, Path directory) throws IOException {
         Replay.Rebuilt rebuilt = replay.run(directory);
         result.setProperty("history", rebuilt.history());
         boolean foreign =

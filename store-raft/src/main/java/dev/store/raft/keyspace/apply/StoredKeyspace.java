@@ -1,6 +1,9 @@
 package dev.store.raft.keyspace.apply;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.Delete;
+import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.Put;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.ClusterIncarnation;
@@ -11,6 +14,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.LogPosition;
+import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.mvcc.CurrentRecords;
 import dev.store.raft.keyspace.mvcc.KeyCountTracker;
 import dev.store.raft.keyspace.mvcc.NewestRecords;
@@ -29,9 +33,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The {@link Keyspace} implementation on an {@link OrderedStore}. It applies each log entry as one atomic write, and
@@ -148,6 +154,38 @@ public final class StoredKeyspace implements Keyspace {
             return List.of();
         }
         List<Command> commands = guard.begin(position, batch) ? batch.getCommandsList() : List.of();
+        List<CommandResult> results = write(position, batch, applier -> applier.apply(commands, lastRevision));
+        guard.end();
+        return results;
+    }
+
+    /**
+     * Writes and deletes records at one new revision, as an entry of its own, but without the checks and limits of a command. Only a
+     * restore may do that, before any member has the state. Without changes, the state stays exactly as it is.
+     */
+    public void restoreRecords(
+            Scope scope, String principal, SortedMap<ByteString, ByteString> written, List<ByteString> deleted) {
+        if (written.isEmpty() && deleted.isEmpty()) {
+            return;
+        }
+        LogPosition next = new LogPosition(applied().term(), applied().index() + 1);
+        var _ = write(next, LogBatch.getDefaultInstance(), applier -> {
+            Mutation mutation = applier.unboundedMutation(scope, principal);
+            for (ByteString key : deleted) {
+                mutation.delete(Delete.newBuilder()
+                        .setKeys(KeySelector.newBuilder().setKey(key))
+                        .build());
+            }
+            written.forEach((key, value) ->
+                    mutation.put(Put.newBuilder().setKey(key).setValue(value).build()));
+            applier.commit(mutation);
+            return List.of();
+        });
+    }
+
+    /** Stages the changes of an entry, writes them, and publishes the new state. */
+    private List<CommandResult> write(
+            LogPosition position, LogBatch batch, Function<BatchApplier, List<CommandResult>> changes) {
         writeBatch.clear();
         int level = FeatureLevel.of(batch, position.index());
         if (level > featureLevel) {
@@ -171,7 +209,7 @@ public final class StoredKeyspace implements Keyspace {
                 stampedInTerm, level, FeatureLevel.heapFactor(batch), FeatureLevel.heapDivisor(batch));
         BatchApplier.Tables tables = new BatchApplier.Tables(leases, sessions, access);
         BatchApplier applier = new BatchApplier(stamped, stamp, store.latest(), newest, tables, writeBatch);
-        List<CommandResult> results = applier.apply(commands, lastRevision);
+        List<CommandResult> results = changes.apply(applier);
         // The hash covers exactly the rows that are written, so any difference between two replicas shows in it.
         long hash = Hashes.mix(Hashes.mix(before.hash(), position.index()), writeBatch.checksum());
         sessions.writeErrorMessages(writeBatch);
@@ -196,7 +234,6 @@ public final class StoredKeyspace implements Keyspace {
             listener.onSnapshotInstalled(begun.firstRevision(), begun.firstRevision());
         }
         notifyListeners(after, applier);
-        guard.end();
         return results;
     }
 

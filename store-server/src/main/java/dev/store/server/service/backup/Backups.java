@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Reads a backup target, which it never changes. It needs no cluster. */
 public final class Backups {
@@ -142,6 +143,23 @@ public final class Backups {
         return new Replay(new HistoryChoice(load(select(from)), moment).choose(), moment, progress);
     }
 
+    Replay find(Coverage history, Moment moment) {
+        return new Replay(new HistoryChoice(List.of(history), moment).choose(), moment, progress);
+    }
+
+    /** The histories of some clusters, including those of which only the ledger is left. */
+    List<Coverage> histories(Predicate<String> clusters) throws IOException {
+        List<Coverage> found = new ArrayList<>();
+        for (String cluster : clusters().stream().filter(clusters).toList()) {
+            for (String history : Histories.of(target, cluster)) {
+                found.add(coverage(history));
+            }
+        }
+        found.removeIf(
+                history -> history.catalog().lastIndex() < 0 && history.ledger().getBeganMs() == 0);
+        return found;
+    }
+
     /**
      * Finds a moment in the past of a running cluster: in its own history, or else in the one that it was restored from.
      *
@@ -213,10 +231,14 @@ public final class Backups {
     private List<Coverage> load(List<String> histories) throws IOException {
         List<Coverage> loaded = new ArrayList<>();
         for (String history : histories) {
-            progress.working("listing " + history);
-            loaded.add(new Archive(target, envelope, history).coverage(clock.millis(), progress::warn));
+            loaded.add(coverage(history));
         }
         loaded.removeIf(history -> history.catalog().lastIndex() < 0);
         return loaded;
+    }
+
+    private Coverage coverage(String history) throws IOException {
+        progress.working("listing " + history);
+        return new Archive(target, envelope, history).coverage(clock.millis(), progress::warn);
     }
 }

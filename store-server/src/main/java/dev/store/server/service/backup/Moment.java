@@ -10,11 +10,17 @@ public record Moment(long revision, long timeMs) {
 
     private static final long NONE = Long.MAX_VALUE;
 
+    static final Moment LATEST = new Moment(NONE, NONE);
+
     /** Parses the value of {@code --at}. */
     public static Moment parse(String text) {
+        return parse("--at", text);
+    }
+
+    static Moment parse(String flag, String text) {
         String value = text.strip();
         if (value.equals("latest")) {
-            return new Moment(NONE, NONE);
+            return LATEST;
         }
         if (value.matches("\\d{1,18}")) {
             return ofRevision(Long.parseLong(value));
@@ -28,7 +34,7 @@ public record Moment(long revision, long timeMs) {
         } catch (DateTimeException | ArithmeticException e) {
             boolean local = value.matches("\\d{4}-\\d\\d-\\d\\d([T ][\\d:.]+)?");
             throw new IllegalArgumentException(
-                    "--at: " + PrintableText.of(value) + (local ? " has no time zone" : "")
+                    flag + ": " + PrintableText.of(value) + (local ? " has no time zone" : "")
                             + " (expected: a time such as 2026-05-04T09:30:00Z or 2026-05-04T11:30:00+02:00, a revision, or latest)",
                     e);
         }

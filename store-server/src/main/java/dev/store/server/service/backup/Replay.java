@@ -3,7 +3,6 @@ package dev.store.server.service.backup;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.snapshot.RocksFormat;
 import dev.store.raft.keyspace.FeatureLevel;
-import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.LogPosition;
 import dev.store.raft.keyspace.apply.StoredKeyspace;
 import dev.store.raft.storage.DamageException;
@@ -28,6 +27,7 @@ public final class Replay {
     private final Coverage history;
     private final Archive archive;
     private final Window window;
+    private final Moment moment;
     private final Progress progress;
 
     /** Infinite for a time. */
@@ -43,7 +43,7 @@ public final class Replay {
      * @param clusterId the id in the response headers of the cluster that saved it
      * @param timeMs the time of the last write, or of its upload if its timestamp is from a clock that was ahead
      */
-    public record Rebuilt(Keyspace state, String history, long clusterId, long timeMs) {}
+    public record Rebuilt(StoredKeyspace state, String history, long clusterId, long timeMs) {}
 
     Replay(Coverage history, Moment moment, Progress progress) {
         this.history = history;
@@ -51,6 +51,7 @@ public final class Replay {
         this.window = history.find(moment)
                 .or(() -> history.withDamaged(Map.of()).find(moment))
                 .orElseThrow();
+        this.moment = moment;
         this.progress = progress;
         this.revision = moment.isLatest() ? window.lastRevision() : moment.revision();
         this.time = moment.isTime() ? new TimeBound(history.timeline(), window, moment.timeMs()) : null;
@@ -59,6 +60,17 @@ public final class Replay {
     /** What the leader's clock showed. An entry's timestamp never decreases, so it stays wrong after a clock was ahead. */
     static long clockMs(LogBatch batch) {
         return batch.hasClockMs() ? batch.getClockMs() : batch.getWallTimeMs();
+    }
+
+    Coverage history() {
+        return history;
+    }
+
+    /** Whether both are known to rebuild the same revision. */
+    boolean isSameAs(Replay other) {
+        return archive.history().equals(other.archive.history())
+                && revision == other.revision
+                && moment.timeMs() == other.moment.timeMs();
     }
 
     /** Whether the cluster that saved the history may still run. */

@@ -159,7 +159,7 @@ class BackupChecksIT {
     private void restore(Node node) {
         node.kill();
         node.wipe();
-        run(0, "backup restore --at 1 --config " + node.settingsFile());
+        run(0, "backup restore --at 1 --access-at 1 --config " + node.settingsFile());
         node.start();
     }
 }

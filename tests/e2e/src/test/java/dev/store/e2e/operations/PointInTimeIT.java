@@ -192,9 +192,10 @@ class PointInTimeIT {
 
     private void restoreAll(long revision, List<KeyValue> expected) {
         for (Node node : cluster.nodes()) {
-            assertThat(run(0, restore(node, revision))).contains("restored revision " + revision + " ");
-            node.start();
+            assertThat(run(0, restore(node, revision)))
+                    .contains("restored revision " + revision + " ", "Access mode: off");
         }
+        cluster.nodes().forEach(Node::start);
         cluster.awaitReady(Await.TIMEOUT);
         cluster.nodes().forEach(node -> assertThat(keys(node, 0)).isEqualTo(expected));
         MemberHashes.requireEqual(cluster, Await.TIMEOUT);
