@@ -73,6 +73,8 @@ final class BackupCommand implements Callable<Integer> {
             if (encrypt) {
                 MasterKeyFile.add(scratch.resolve("key"));
                 settings.put("backup.key-file", scratch.resolve("key").toString());
+            } else if (server != null) {
+                settings.put("backup.insecure-unencrypted", "true");
             }
             settings.put("backup.interval", interval + "s");
             if (megabytes > 0) {

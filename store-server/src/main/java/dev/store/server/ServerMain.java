@@ -83,6 +83,7 @@ public final class ServerMain {
         }
         EffectiveSettings effective =
                 SettingsLoader.load(new SettingsSources(command.fileOr(environment), environment, command.flags()));
+        effective.settings().backup().requireSafeUploads();
         if (command.action() == Action.PRINT_SETTINGS) {
             out.print(command.json() ? SettingsPrinter.json(effective) : SettingsPrinter.yaml(effective));
             return ExitCode.OK;

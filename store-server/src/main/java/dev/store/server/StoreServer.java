@@ -229,6 +229,7 @@ public final class StoreServer implements AutoCloseable {
         exposure.plaintextRefusal().ifPresent(reason -> {
             throw new StartFailure(ExitCode.BAD_SETTINGS, reason);
         });
+        settings.backup().requireSafeUploads();
         NodeTls tls = NodeTls.open(
                 settings.tls(), settings.node().name(), settings.access().svidAuthorities());
         NodeThreads threads = new NodeThreads();

@@ -23,6 +23,7 @@ import java.util.Optional;
  * @param keepSnapshots the number of snapshots that are kept at any age
  * @param keyFile the file with the encryption keys; empty for no encryption
  * @param delete false if Store never deletes an object
+ * @param insecureUnencrypted whether a node may upload to a bucket without a key
  */
 public record BackupSettings(
         String target,
@@ -32,7 +33,8 @@ public record BackupSettings(
         int keepSnapshots,
         Optional<Path> keyFile,
         S3 s3,
-        boolean delete) {
+        boolean delete,
+        boolean insecureUnencrypted) {
 
     /** The access to a bucket. An empty endpoint stands for Amazon S3. */
     public record S3(
@@ -96,7 +98,12 @@ public record BackupSettings(
             "key-file",
             SettingType.optional(SettingType.FILE),
             "",
-            "File with the keys that encrypt the backup; the first one encrypts new objects. Default: no encryption.");
+            "File with the keys that encrypt the backup; the first one encrypts new objects. A bucket requires it.");
+    private static final Setting<Boolean> INSECURE_UNENCRYPTED = SECTION.setting(
+            "insecure-unencrypted",
+            SettingType.SWITCH,
+            "false",
+            "Whether a bucket may get the backup without backup.key-file. Every reader of the bucket can then read all data.");
     private static final Setting<String> ENDPOINT = SECTION.setting(
             "s3-endpoint",
             SettingType.text(
@@ -145,6 +152,19 @@ public record BackupSettings(
         this(target, interval, snapshotInterval, retention, keepSnapshots, keyFile, s3, true);
     }
 
+    /** Settings with which a bucket requires a key. */
+    public BackupSettings(
+            String target,
+            Duration interval,
+            Duration snapshotInterval,
+            Duration retention,
+            int keepSnapshots,
+            Optional<Path> keyFile,
+            S3 s3,
+            boolean delete) {
+        this(target, interval, snapshotInterval, retention, keepSnapshots, keyFile, s3, delete, false);
+    }
+
     BackupSettings(SettingValues values) {
         this(
                 values.get(TARGET),
@@ -160,7 +180,8 @@ public record BackupSettings(
                         values.get(CA),
                         CredentialSource.parse(values.get(SOURCE)),
                         values.get(URL_STYLE).equals("virtual-hosted")),
-                values.get(DELETE));
+                values.get(DELETE),
+                values.get(INSECURE_UNENCRYPTED));
         if (isBucket()) {
             checkBucket(values);
         }
@@ -188,6 +209,19 @@ public record BackupSettings(
                 URL_STYLE,
                 values.text(URL_STYLE),
                 "path, because backup.s3-endpoint is an IP address");
+    }
+
+    /**
+     * Fails if a node would upload readable data to a bucket. Parsing does not check this, because the commands that read a backup take
+     * the same settings. The files in a directory are private.
+     */
+    public void requireSafeUploads() {
+        if (isBucket() && keyFile.isEmpty() && !insecureUnencrypted) {
+            throw new SettingsException(List.of(KEY_FILE.name()
+                    + ": not set, so every reader of the bucket could read all values and password hashes (expected: a key"
+                    + " from `store config key add FILE`; or " + INSECURE_UNENCRYPTED.name()
+                    + ": true to accept that)"));
+        }
     }
 
     public boolean isEnabled() {
