@@ -174,7 +174,7 @@ restore:
   # Or a moment of the continuous backup in settings.backup: the values of `store backup restore --at` and `--from`, as strings.
   at: ""
   from: ""
-  # The value of --access-at, as a string. It undoes the revocations after that moment. Default: the end of the backup.
+  # The value of --access-at, as a string; for a file, `snapshot`. It undoes the revocations after that moment. Default: the end of the backup.
   accessAt: ""
 
 # `store kubernetes sync`

@@ -70,7 +70,7 @@ spec:
               {{- if .Values.restore.at }}
               store backup restore --at={{ squote .Values.restore.at }} {{ with .Values.restore.from }}--from={{ . }} {{ end }}{{ with .Values.restore.accessAt }}--access-at={{ squote . }} {{ end }}--set node.data=restoring || [ $? = 9 ]
               {{- else }}
-              store snapshot restore /var/backups/store/{{ .Values.restore.file }} --node.data=restoring || [ $? = 9 ]
+              store snapshot restore /var/backups/store/{{ .Values.restore.file }} {{ with .Values.restore.accessAt }}--access-at={{ squote . }} {{ end }}--node.data=restoring || [ $? = 9 ]
               {{- end }}
               mv restoring data
           {{- include "store.memberContainer" . | nindent 10 }}

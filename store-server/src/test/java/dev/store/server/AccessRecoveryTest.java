@@ -53,7 +53,8 @@ class AccessRecoveryTest {
             assertThat(Files.readAllLines(audit))
                     .anyMatch(line -> line.contains("\"system:recovery\"") && line.contains("recovery:n1"));
 
-            assertThat(restore(backup)).contains("revoked after the backup", "store access recover");
+            assertThat(restore(backup))
+                    .contains("Access mode: enforce.", "revoked after the backup", "store access recover");
             settings.put("cluster.name", "second");
             cluster.restart(cluster.node(0));
             cluster.awaitReady();

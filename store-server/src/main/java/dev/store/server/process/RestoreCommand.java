@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,11 +29,15 @@ import java.util.Optional;
  */
 public final class RestoreCommand {
     private static final String HELP = """
-            Usage: store snapshot restore FILE --cluster.name=NEW [--above-revision=N] [--config FILE] [--KEY=VALUE ...]
+            Usage: store snapshot restore FILE --cluster.name=NEW [--above-revision=N] [--access-at=snapshot]
+                                          [--config FILE] [--KEY=VALUE ...]
 
             Creates a data directory from a file that store snapshot save wrote. The directory (node.data) must be
             empty, and the cluster name (or cluster.id) must differ from that of the old cluster. Then start the node
             with the same settings. It forms a single-node cluster; add further nodes with store member add.
+
+            Users, roles and tokens are those of the file. If the settings have a backup.target with later changes of them,
+            the command refuses. With --access-at=snapshot it continues, and revoked tokens and old passwords work again.
 
             If a migration after the snapshot has raised the revision, pass the old cluster's as --above-revision.
 
@@ -44,6 +49,8 @@ public final class RestoreCommand {
             """;
 
     private static final String ABOVE = "--above-revision=";
+
+    static final String OLD_ACCESS = "--access-at=snapshot";
 
     private final PrintStream out;
     private final Map<String, String> environment;
@@ -64,6 +71,7 @@ public final class RestoreCommand {
         }
         Path file = Path.of(flags.remove(0));
         long aboveRevision = takeAboveRevision(flags);
+        boolean oldAccess = takeOldAccess(flags);
         ServerArguments command = ServerArguments.parse(flags);
         ServerSettings settings = SettingsLoader.load(
                         new SettingsSources(command.fileOr(environment), environment, command.flags()))
@@ -77,10 +85,18 @@ public final class RestoreCommand {
             throw new StartFailure(ExitCode.FAILED, file + ": cannot be read (expected: a snapshot file)");
         }
         DataDirectoryCheck.check(settings.node().data());
-        return PipedSnapshot.asRegularFile(file, regular -> restore(regular, settings, aboveRevision));
+        return PipedSnapshot.asRegularFile(file, regular -> restore(regular, settings, aboveRevision, oldAccess));
     }
 
-    /** Removes the one flag that is not a setting, and returns its value or 0. */
+    private static boolean takeOldAccess(List<String> flags) {
+        int at = Collections.indexOfSubList(flags, List.of(OLD_ACCESS.split("=", 2)));
+        if (at >= 0) {
+            flags.subList(at, at + 2).clear();
+        }
+        return flags.remove(OLD_ACCESS) || at >= 0;
+    }
+
+    /** Removes a flag that is not a setting, and returns its value or 0. */
     private static long takeAboveRevision(List<String> flags) {
         String flag = flags.stream()
                 .filter(given -> given.startsWith(ABOVE))
@@ -93,29 +109,31 @@ public final class RestoreCommand {
         return Long.parseLong(flag.substring(ABOVE.length()));
     }
 
-    private ExitCode restore(Path file, ServerSettings settings, long aboveRevision) {
+    private ExitCode restore(Path file, ServerSettings settings, long aboveRevision, boolean oldAccess) {
         try {
             Restored restored = SnapshotRestore.restore(
                     file,
                     settings.node().name(),
                     settings.cluster().id(),
                     settings.node().data(),
-                    Clock.systemUTC());
+                    Clock.systemUTC(),
+                    unpacked -> {
+                        if (!oldAccess) {
+                            RestoredAccess.requireCurrent(unpacked, settings);
+                        }
+                    });
             RestoredCluster.beginAbove(settings.node().data(), aboveRevision);
             out.println("restored revision " + restored.revision() + " of cluster " + restored.fromGroup() + " into "
                     + settings.node().data().toAbsolutePath().normalize() + " for member "
                     + settings.node().name() + " of new cluster "
                     + settings.cluster().id());
-            out.println(
-                    "Users, roles and tokens are those of the backup. Tokens revoked after the backup work again, as do old passwords.");
-            out.println("If no administrator can log in, start the member and run: store access recover "
-                    + settings.node().data());
             PrivateDirectory.exposure(settings.node().data()).ifPresent(warning -> out.println("warning: " + warning));
             Optional<Path> keyFile = settings.secrets().keyFile();
-            Optional<String> locked = SnapshotRestore.inspect(
-                    settings.node().data(),
-                    restored,
-                    state -> new OfflineSecrets(state, keyFile).check().problem());
+            Optional<String> locked = SnapshotRestore.inspect(settings.node().data(), restored, (state, access) -> {
+                describeAccess(
+                        RestoredAccess.mode(access, settings), settings.node().data());
+                return new OfflineSecrets(state, keyFile).check().problem();
+            });
             if (locked.isPresent() && keyFile.isPresent()) {
                 throw new StartFailure(ExitCode.RESTORE_INCOMPLETE, locked.get());
             }
@@ -127,5 +145,12 @@ public final class RestoreCommand {
         } catch (ReplicaException e) {
             throw new StartFailure(ExitCode.DATA_REFUSED, String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private void describeAccess(String mode, Path data) {
+        out.println("Access mode: " + mode + (mode.equals("enforce") ? "." : ", so every caller has full access."));
+        out.println(
+                "Users, roles and tokens are those of the backup. Tokens revoked after the backup work again, as do old passwords.");
+        out.println("If no administrator can log in, start the member and run: store access recover " + data);
     }
 }

@@ -177,7 +177,8 @@ public record ClusterSettings(
         return endpoint;
     }
 
-    private static UUID derivedId(String name) {
+    /** The id of a cluster that has not set {@code cluster.id}. */
+    public static UUID derivedId(String name) {
         return UUID.nameUUIDFromBytes(("store cluster " + name).getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -3,6 +3,8 @@ package dev.store.server.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.client.StoreClient;
+import dev.store.api.v1.BackupNowRequest;
 import dev.store.api.v1.GetRequest;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
@@ -20,6 +22,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
@@ -62,6 +65,40 @@ class RestoreCommandTest {
                             .getValue())
                     .isEqualTo(KEY);
         }
+    }
+
+    @Test
+    void aFileDoesNotUndoARevocationThatTheContinuousBackupHas() throws IOException {
+        Path before = directory.resolve("before.store");
+        Path after = directory.resolve("after.store");
+        String target = Files.createDirectory(directory.resolve("target")).toString();
+        try (TestCluster old = TestCluster.start(directory.resolve("old"), 1, Map.of("backup.target", target));
+                StoreClient client = old.leader().connect()) {
+            client.access().tokens().create("leaked", "writer").join();
+            save(old, before);
+            client.access().tokens().revoke("leaked").join();
+            save(old, after);
+            client.kv().put("later", "value").join();
+            var _ = old.node(0).maintenance().backupNow(BackupNowRequest.getDefaultInstance());
+        }
+        Path data = directory.resolve("new");
+
+        assertThat(restore(before, data, "--backup.target=" + target)).isEqualTo(ExitCode.DATA_REFUSED);
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("removed token leaked", "--access-at=snapshot");
+        assertThat(restore(after, data, "--backup.target=" + target + "/unmounted"))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(data).isEmptyDirectory();
+        assertThat(restore(after, data, "--backup.target=" + target)).isEqualTo(ExitCode.OK);
+        assertThat(restore(before, directory.resolve("forced"), "--backup.target=" + target, "--access-at", "snapshot"))
+                .isEqualTo(ExitCode.OK);
+        assertThat(printed.toString(StandardCharsets.UTF_8)).contains("Access mode: off");
+    }
+
+    private ExitCode restore(Path file, Path data, String... flags) {
+        return run(Stream.concat(
+                        Stream.of("snapshot", "restore", file.toString(), "--cluster.name=new", "--node.data=" + data),
+                        Stream.of(flags))
+                .toArray(String[]::new));
     }
 
     /** Follows docs/reference/snapshots.md with the settings file of docs/reference/settings.md. */

@@ -1,6 +1,7 @@
 package dev.store.raft.consensus.snapshot;
 
 import dev.store.raft.ReplicaException;
+import dev.store.raft.access.AccessTable;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.datadir.PrivateDirectory;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Creates the data directory for a member of a new cluster from a snapshot file. All founding members of the new
@@ -51,13 +53,18 @@ public final class SnapshotRestore {
      * @throws ReplicaException if the file is damaged or the directory cannot be used; no usable data is left behind
      */
     public static Restored restore(Path file, String member, UUID groupId, Path dataDirectory, Clock clock) {
+        return restore(file, member, groupId, dataDirectory, clock, restored -> {});
+    }
 
+    /** Like the other overload, with a check that can {@link #inspect} the state, and throw before any member can use it. */
+    public static Restored restore(
+            Path file, String member, UUID groupId, Path dataDirectory, Clock clock, Consumer<Restored> check) {
         Path directory = dataDirectory.toAbsolutePath().normalize();
         try {
             requireEmpty(directory);
             PrivateDirectory.prepare(directory);
             try {
-                return extract(file, member, groupId, directory, clock);
+                return extract(file, member, groupId, directory, clock, check);
             } catch (IOException | RuntimeException e) {
                 deleteContents(directory, e);
                 throw e;
@@ -71,7 +78,7 @@ public final class SnapshotRestore {
 
     /** Reads a restored state. */
     public interface Inspection<T> {
-        T of(KeyspaceView state) throws IOException;
+        T of(KeyspaceView state, AccessTable access) throws IOException;
     }
 
     /** Inspects the state in a data directory that was just restored. It opens a copy, because opening changes the files. */
@@ -81,7 +88,7 @@ public final class SnapshotRestore {
             SnapshotFiles.copyState(snapshotDirectory(dataDirectory, restored.index()), copy);
             try (Keyspace state = new RocksFormat(dataDirectory.resolve("native")).open(copy);
                     KeyspaceView view = state.view()) {
-                return inspection.of(view);
+                return inspection.of(view, state.access());
             }
         } finally {
             Directories.delete(copy);
@@ -116,16 +123,19 @@ public final class SnapshotRestore {
         }
     }
 
-    private static Restored extract(Path file, String member, UUID groupId, Path directory, Clock clock)
+    private static Restored extract(
+            Path file, String member, UUID groupId, Path directory, Clock clock, Consumer<Restored> check)
             throws IOException {
         SnapshotManifest manifest = BackupFile.unpack(
                 file, read -> target(read, groupId, directory), new RocksFormat(directory.resolve("native")));
         Path snapshot = target(manifest, groupId, directory);
+        Restored restored = new Restored(manifest.index(), manifest.revision(), manifest.groupId());
+        check.accept(restored);
         complete(snapshot, manifest.revision());
         RestoredCluster.mark(directory);
         DataDirectory.write(
                 directory, new DataDirectory.Identity(DataDirectory.FORMAT, member, groupId, clock.millis()));
-        return new Restored(manifest.index(), manifest.revision(), manifest.groupId());
+        return restored;
     }
 
     private static Path target(SnapshotManifest manifest, UUID groupId, Path directory) {
