@@ -53,7 +53,7 @@ final class BackupRestore extends CallCommand {
             paramLabel = "[HISTORY@]MOMENT",
             order = 39,
             description =
-                    "Take users, roles, tokens and the access mode from this moment. Tokens and passwords that were revoked later work again.")
+                    "Take users, roles, tokens and the access mode from this moment. Tokens and passwords that were revoked later work again. With a selection, also restore the ACLs of existing znodes.")
     @Nullable
     String accessAt;
 
@@ -83,9 +83,12 @@ final class BackupRestore extends CallCommand {
                 throw new IllegalArgumentException(
                         "--drill applies to a data directory (expected: no selection; --dry-run tries a partial restore)");
             }
-            if (accessAt != null) {
-                throw new IllegalArgumentException("--access-at applies to a data directory (expected: no selection)");
+            if (accessAt != null && !accessAt.equals(at)) {
+                throw new IllegalArgumentException(
+                        "--access-at: a partial restore can only bring back the ACLs of znodes (expected: the value of --at)");
             }
+            part.selection.requireValid();
+            part.oldAcls = accessAt != null;
             return super.execute();
         }
         part.requireUnused();

@@ -53,6 +53,9 @@ final class PartialRestore {
             description = "Write without asking. Required without a terminal.")
     boolean yes;
 
+    /** Whether existing znodes may get back their old ACLs. */
+    boolean oldAcls;
+
     /** Compares a kind of data that is not restored, and names its differences. */
     private interface Comparison {
         List<String> differences() throws IOException;
@@ -155,7 +158,7 @@ final class PartialRestore {
             plans.add(new ServiceRestore(command, client, selection.services, exported, prune));
         }
         if (selection.znode != null || (selection.all && hasZnodes(exported))) {
-            plans.add(new ZnodeRestore(command, client, selection.subtree(), exported, prune));
+            plans.add(new ZnodeRestore(command, client, selection.subtree(), exported, prune, oldAcls));
         }
         return plans;
     }
@@ -175,7 +178,8 @@ final class PartialRestore {
         }
         if (!selection.all && hasZnodes(exported)) {
             found.addAll(compare(
-                    "znodes", () -> ifDifferent("znodes", new ZnodeRestore(command, client, "/", exported, false))));
+                    "znodes",
+                    () -> ifDifferent("znodes", new ZnodeRestore(command, client, "/", exported, false, true))));
         }
         return found;
     }

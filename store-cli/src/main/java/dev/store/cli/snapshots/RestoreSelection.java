@@ -70,14 +70,23 @@ final class RestoreSelection {
         return znode == null ? "/" : znode.replaceFirst("(?<=[^/])/$", "");
     }
 
-    /** Checks that the selection is valid and can be read, before the backup is downloaded. Returns the cluster's id. */
-    long probe(BlockingClient client, String namespace) {
+    /** An empty value, as from an unset variable, must not select everything. */
+    void requireValid() {
+        require(!"".equals(prefix), "--prefix: empty (expected: a prefix; --namespace alone selects all keys)");
+        require(!services.contains(""), "--service: empty (expected: a name, or --all-services)");
+        require(
+                !config.groups().contains(""),
+                "--group: empty (expected: a name; --namespace alone selects all groups)");
         require(!all || isWholeNamespace(), "--all: selects the whole namespace (expected: no other selection)");
         require(!allServices || services.isEmpty(), "--all-services: selects every service (expected: no --service)");
         require(subtree().startsWith("/"), "--znode: \"" + znode + "\" (expected: a path such as /app)");
         require(
                 !config.isRequest() || !(includesKeys() || includesServices() || znode != null),
                 "--request: keys, services and znodes cannot await approval (expected: --group, and no other selection)");
+    }
+
+    /** Checks that the selection can be read, before the backup is downloaded. Returns the cluster's id. */
+    long probe(BlockingClient client, String namespace) {
         if (all) {
             config.includeAllSecrets();
         }

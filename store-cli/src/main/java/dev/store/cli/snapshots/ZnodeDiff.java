@@ -31,18 +31,24 @@ final class ZnodeDiff {
     private final NavigableMap<String, ImportedZnode> wanted;
     private final PlanListing listing;
     private final long revision;
+    private final boolean oldAcls;
     private final long nowMs = System.currentTimeMillis();
 
-    /** @param revision the cluster's revision after {@code present} was read */
+    /**
+     * @param revision the cluster's revision after {@code present} was read
+     * @param oldAcls whether to restore the nodes whose ACL has changed
+     */
     ZnodeDiff(
             NavigableMap<String, ImportedZnode> present,
             NavigableMap<String, ImportedZnode> wanted,
             long revision,
-            PlanListing listing) {
+            PlanListing listing,
+            boolean oldAcls) {
         this.present = present;
         this.wanted = wanted;
         this.revision = revision;
         this.listing = listing;
+        this.oldAcls = oldAcls;
     }
 
     /** The path of the parent; empty for the root. */
@@ -64,7 +70,11 @@ final class ZnodeDiff {
         Set<String> blocked = new HashSet<>();
         wanted.forEach((path, saved) -> {
             ImportedZnode live = present.get(path);
-            if (live != null) {
+            if (live != null && !oldAcls && !live.getAclList().equals(saved.getAclList())) {
+                // The old ACL could undo a revocation, and the new one could expose the old data.
+                leftOut.add("znode " + path
+                        + ": its ACL has changed; to undo that too, give --access-at the value of --at");
+            } else if (live != null) {
                 update(live, saved);
             } else if (blocked.contains(parent(path))) {
                 blocked.add(path);

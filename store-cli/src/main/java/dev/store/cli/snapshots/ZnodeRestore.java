@@ -63,7 +63,7 @@ final class ZnodeRestore implements RestorePlan {
     }
 
     /** @param exported the directory with the files of the server's {@code NamespaceExport} */
-    ZnodeRestore(CallCommand command, BlockingClient client, String root, Path exported, boolean prune)
+    ZnodeRestore(CallCommand command, BlockingClient client, String root, Path exported, boolean prune, boolean oldAcls)
             throws IOException {
         this.client = client;
         this.namespace = command.namespace();
@@ -73,7 +73,7 @@ final class ZnodeRestore implements RestorePlan {
         probe(client, namespace, root);
         ExportedMessages.read(exported.resolve("znodes"), ImportedZnode.parser())
                 .forEach(node -> wanted.put(node.getZnode(), node));
-        this.diff = new ZnodeDiff(present, wanted, readPresent(), listing);
+        this.diff = new ZnodeDiff(present, wanted, readPresent(), listing, oldAcls);
         diff.planSaved(path -> get(client, namespace, path).getNode().getType() == ZnodeType.ZNODE_TYPE_EPHEMERAL);
         diff.planNewer(prune);
     }
