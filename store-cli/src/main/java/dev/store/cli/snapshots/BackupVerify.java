@@ -9,7 +9,6 @@ import dev.store.cli.error.LocalFailure;
 import dev.store.cli.print.Text;
 import java.io.IOException;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,14 +19,14 @@ import picocli.CommandLine.Option;
         header = "Prove that the backup can be restored, with its secrets.",
         description = {
             "Reads every object, restores one moment into TMPDIR, decrypts its secret entries, and deletes the result. It uploads nothing, and needs no cluster.",
-            "Objects that were deleted from the end of a backup leave no trace, so it prints where the backup ends. Use --max-age to require a recent end.",
-            "Exits with 1 if the backup is damaged or has a gap, and with 9 if a secret cannot be decrypted."
+            "Objects that were deleted from the end of a backup leave no trace, so it prints where the backup ends.",
+            "Exits with 1 if the backup is damaged, has a gap or is too old, and with 9 if a secret cannot be decrypted."
         },
         footer = {"", "Examples:", "  store backup verify --config /etc/store/store.yaml"})
 final class BackupVerify extends OfflineCommand {
 
     /** The age at which the alert StoreBackupTooOld fires. */
-    private static final long OLD_MILLIS = 15 * 60_000;
+    private static final String DEFAULT_MAX_AGE = "15m";
 
     /** By how much the clock of the leader may be ahead. */
     private static final long SKEW_MILLIS = 60_000;
@@ -43,10 +42,8 @@ final class BackupVerify extends OfflineCommand {
             names = "--max-age",
             paramLabel = "DURATION",
             order = 5,
-            description =
-                    "Exit with 1 if the backup ends longer ago than this, or in the future. Default: only warn after 15m.")
-    @Nullable
-    String maxAge;
+            description = "Exit with 1 if the backup ends longer ago than this, or in the future. Default: 15m.")
+    String maxAge = DEFAULT_MAX_AGE;
 
     @Mixin
     final BackupOptions backup = new BackupOptions();
@@ -60,7 +57,7 @@ final class BackupVerify extends OfflineCommand {
 
     @Override
     protected int run() throws IOException {
-        long maxAgeMillis = maxAge == null ? OLD_MILLIS : Durations.parseMillis("--max-age", maxAge);
+        long maxAgeMillis = Durations.parseMillis("--max-age", maxAge);
         long startMs = System.currentTimeMillis();
         try (SnapshotToolRun tool = new SnapshotToolRun(context, SnapshotToolRun.temporaryDirectory(context))) {
             backup.run(context, tool, "verify", history.request(at));
@@ -80,7 +77,7 @@ final class BackupVerify extends OfflineCommand {
             }
             BackupRestore.requireComplete(tool, "All other data can be restored.");
             ageProblem(Long.parseLong(tool.result("end")), startMs, System.currentTimeMillis(), maxAgeMillis)
-                    .ifPresent(this::reportAge);
+                    .ifPresent(BackupVerify::refuseAge);
             long objects = Long.parseLong(tool.result("objects"));
             long bytes = Long.parseLong(tool.result("bytes"));
             long secrets = Long.parseLong(tool.result("secrets"));
@@ -112,14 +109,11 @@ final class BackupVerify extends OfflineCommand {
                 : Optional.empty();
     }
 
-    private void reportAge(String problem) {
-        if (maxAge != null) {
-            throw new LocalFailure(
-                    "BACKUP_NOT_FOUND",
-                    problem,
-                    "Check `store status`, and that this is the running cluster's history.",
-                    ExitCode.NO);
-        }
-        context.err().println("store: warning: " + problem);
+    private static void refuseAge(String problem) {
+        throw new LocalFailure(
+                "BACKUP_NOT_FOUND",
+                problem,
+                "Check `store status`, and that this is the running cluster's history. For an old backup, raise --max-age.",
+                ExitCode.NO);
     }
 }

@@ -2,6 +2,7 @@ package dev.store.cli.snapshots;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.cli.CommandRun;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -14,6 +15,11 @@ class BackupVerifyTest {
     /** The drill takes an hour, and allows an hour. */
     private static Optional<String> problem(long endMs) {
         return BackupVerify.ageProblem(endMs, START, START + HOUR, HOUR);
+    }
+
+    @Test
+    void theAgeIsLimitedByDefault() {
+        assertThat(new BackupVerify(new CommandRun().context()).maxAge).isEqualTo("15m");
     }
 
     @Test
