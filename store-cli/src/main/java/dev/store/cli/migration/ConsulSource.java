@@ -42,23 +42,15 @@ final class ConsulSource implements Source {
         this.keysPath = "kv/" + ConsulApi.encode(prefix);
     }
 
-    /**
-     * Adds the catalog to the migration, unless ACLs hide it. A token for keys alone is enough for a run that does not ask for it.
-     *
-     * @param required whether a hidden catalog is an error
-     */
-    void includeCatalog(boolean required, Function<Catalog, CatalogMigration> migration) {
+    /** Adds the catalog to the migration. Fails if ACLs hide it, because the copy would silently lack services. */
+    void includeCatalog(Function<Catalog, CatalogMigration> migration) {
         Catalog own = new Catalog(api);
-        if (!own.isHidden()) {
-            catalog = migration.apply(own);
-            catalogNote =
-                    "The catalog's nodes without an agent are copied with their services and checks, and get higher indexes.";
-        } else if (required) {
-            throw server.denied("its ACLs hide nodes or services, which --catalog must read");
-        } else {
-            catalogNote =
-                    "Warning: the catalog is not copied, because Consul's ACLs hide nodes or services from this token.";
+        if (own.isHidden()) {
+            throw server.denied("its ACLs hide nodes or services; --no-catalog copies only keys");
         }
+        catalog = migration.apply(own);
+        catalogNote =
+                "The catalog's nodes without an agent are copied with their services and checks, and get higher indexes.";
     }
 
     @Override

@@ -132,10 +132,8 @@ final class MigrateFrom extends CallCommand {
                         server.address() + " is a member of Store (expected: the " + kind + " server to copy from)");
             }
             if (source instanceof ConsulSource consul && (catalog || (prefix.isEmpty() && !noCatalog))) {
-                consul.includeCatalog(
-                        catalog,
-                        from -> new CatalogMigration(
-                                from, storeCatalog(client, namespace), client, namespace, consents));
+                consul.includeCatalog(from ->
+                        new CatalogMigration(from, storeCatalog(client, namespace), client, namespace, consents));
             }
             Report report = new Report(context, json(), kind == Kind.zookeeper ? "znode" : "key");
             Migration migration =
