@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import org.junit.jupiter.api.Test;
 
@@ -14,7 +15,7 @@ class ConsulSourceTest {
 
     @Test
     void aHiddenCatalogIsNotSkipped() throws IOException {
-        HttpServer consul = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        HttpServer consul = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         consul.createContext("/", exchange -> {
             exchange.sendResponseHeaders(HttpURLConnection.HTTP_FORBIDDEN, -1);
             exchange.close();

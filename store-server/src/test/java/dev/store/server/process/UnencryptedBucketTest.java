@@ -1,4 +1,4 @@
-package dev.store.server.settings;
+package dev.store.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.store.server.ServerMain;
 import dev.store.server.StoreServer;
 import dev.store.server.process.runtime.ExitCode;
+import dev.store.server.settings.ServerSettings;
+import dev.store.server.settings.SettingsException;
+import dev.store.server.settings.SettingsLoader;
+import dev.store.server.settings.SettingsSources;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
