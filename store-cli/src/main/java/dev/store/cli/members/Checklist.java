@@ -226,7 +226,7 @@ final class Checklist {
             report.warn(
                     CERTIFICATES,
                     "proxies would accept revoked certificates if one revocation list expired",
-                    "Set tls.proxy-revocations: hard-fail, and renew the lists in time.",
+                    "Remove tls.proxy-revocations: soft-fail, and renew the lists in time.",
                     probe.name());
         }
         String instanceCa = probe.setting("tls.instance-ca");

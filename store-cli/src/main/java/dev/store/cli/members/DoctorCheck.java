@@ -66,9 +66,6 @@ enum DoctorCheck {
 
     /** What to do about this note. */
     String advice(String note) {
-        if (this == CERTIFICATES && note.startsWith("tls.instance-ca")) {
-            return "Set tls.instance-ca on all members, as in docs/guides/xds.md.";
-        }
         if (this == STORED_DATA && note.contains(" in consent.from of ")) {
             return "Store has stopped the routes to that service, so a gateway may respond with 503."
                     + " Remove them, or ask the service's owner for consent.";

@@ -165,13 +165,10 @@ class ChecklistTest {
     }
 
     @Test
-    void aMissingInstanceCaAndAWithdrawnConsentHaveTheirOwnAdvice() {
-        status.addProblems("tls.instance-ca is not set")
-                .addProblems("edge would be refused now: needs edge in consent.from of store.traffic/ledger");
+    void aWithdrawnConsentHasItsOwnAdvice() {
+        status.addProblems("edge would be refused now: needs edge in consent.from of store.traffic/ledger");
 
-        assertThat(check())
-                .contains("Set tls.instance-ca", "has stopped the routes")
-                .doesNotContain("To stop its routes");
+        assertThat(check()).contains("has stopped the routes").doesNotContain("To stop its routes");
     }
 
     @Test

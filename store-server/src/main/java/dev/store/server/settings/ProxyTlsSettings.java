@@ -8,18 +8,21 @@ import dev.store.server.core.settings.SettingsSection;
 /**
  * The settings of the section {@code tls} that say how proxies verify certificates.
  *
- * @param instanceCa the CAs of instances whose first port is a TLS port; empty if it is not set
+ * @param instanceCa the CAs of instances whose first port is a TLS port
  * @param hardFail whether proxies refuse the certificates of a CA that lacks a current revocation list
  */
 public record ProxyTlsSettings(String instanceCa, boolean hardFail) {
     /** The value of {@code tls.instance-ca} that turns the verification off. */
     public static final String NO_CA = "none";
 
-    static final ProxyTlsSettings DEFAULT = new ProxyTlsSettings("", false);
+    /** The defaults, which trust the CAs of the proxies' own certificates if there are any. */
+    static ProxyTlsSettings defaults(boolean hasProxyCertificates) {
+        return new ProxyTlsSettings(hasProxyCertificates ? "store" : "system", /* hardFail= */ true);
+    }
 
     /** Whether proxies verify the certificates of instances. */
     public boolean verifiesInstances() {
-        return !instanceCa.isEmpty() && !instanceCa.equals(NO_CA);
+        return !instanceCa.equals(NO_CA);
     }
 
     /** The declarations, which follow the other settings of their section. */
@@ -35,19 +38,22 @@ public record ProxyTlsSettings(String instanceCa, boolean hardFail) {
                             "CAs with which proxies verify an instance whose first port is https or grpcs, unless a"
                                     + " traffic policy sets up TLS. system: those of the proxy's operating system."
                                     + " store: ca.pem of tls.proxy-certificates. A path names a file on the proxy's"
-                                    + " machine. none: no verification. Default: no verification, with a warning."),
+                                    + " machine. none: proxies accept any certificate. Default: store if"
+                                    + " tls.proxy-certificates is set, otherwise system."),
                     section.setting(
                             "proxy-revocations",
                             SettingType.oneOf("soft-fail", "hard-fail"),
-                            "soft-fail",
-                            "What proxies do while a CA lacks a current list in tls.revocations. soft-fail: they accept"
-                                    + " revoked certificates of all CAs. hard-fail: they refuse all certificates of"
-                                    + " that CA."));
+                            "hard-fail",
+                            "What proxies do while a CA lacks a current list in tls.revocations. hard-fail: they refuse"
+                                    + " all certificates of that CA. soft-fail: they accept revoked certificates of all"
+                                    + " CAs."));
         }
 
-        ProxyTlsSettings read(SettingValues values) {
+        ProxyTlsSettings read(SettingValues values, boolean hasProxyCertificates) {
+            String ca = values.get(instanceCa);
             return new ProxyTlsSettings(
-                    values.get(instanceCa), values.get(revocations).equalsIgnoreCase("hard-fail"));
+                    ca.isEmpty() ? defaults(hasProxyCertificates).instanceCa() : ca,
+                    values.get(revocations).equalsIgnoreCase("hard-fail"));
         }
     }
 }

@@ -114,7 +114,7 @@ public record TlsSettings(
                 proxyCertificates,
                 memberName,
                 TlsProvider.JDK,
-                ProxyTlsSettings.DEFAULT);
+                ProxyTlsSettings.defaults(proxyCertificates.isPresent()));
     }
 
     TlsSettings(SettingValues values) {
@@ -128,7 +128,7 @@ public record TlsSettings(
                 values.get(PROXY_CERTIFICATES),
                 values.get(MEMBER_NAME),
                 TlsProvider.valueOf(values.get(PROVIDER).toUpperCase(Locale.ROOT)),
-                PROXIES.read(values));
+                PROXIES.read(values, values.get(PROXY_CERTIFICATES).isPresent()));
         // Private keys are sent over the client port, so that port must not accept plain text.
         values.check(
                 proxyCertificates.isEmpty() || mode == TlsMode.REQUIRE,

@@ -53,7 +53,6 @@ public final class XdsModule implements ServerModule {
     private final XdsClientRegistry registry;
     private final LoadReports reports;
     private volatile @Nullable ProxyCertificates certificates;
-    private volatile InstanceTls instanceTls = new InstanceTls("");
 
     /**
      * Creates the module.
@@ -95,7 +94,8 @@ public final class XdsModule implements ServerModule {
             gatewayCertificates.use(proxyCertificates);
             gatewayCertificates.checkRenewals(gateways);
         }
-        instanceTls = new InstanceTls(serverContext.settings().tls().proxies().instanceCa());
+        InstanceTls instanceTls =
+                new InstanceTls(serverContext.settings().tls().proxies().instanceCa());
         XdsContext context = new XdsContext(
                 serverContext.settings().node().name(),
                 new XdsResourceCache(services, policies, addresses, outline, instanceTls),
@@ -163,7 +163,6 @@ public final class XdsModule implements ServerModule {
     public List<String> problems() {
         ProxyCertificates proxyCertificates = certificates;
         List<String> problems = new ArrayList<>(proxyCertificates == null ? List.of() : proxyCertificates.problems());
-        problems.addAll(instanceTls.problems());
         problems.addAll(gatewayCertificates.problems(gateways));
         problems.addAll(ClientList.summarizeRejections(registry));
         return problems;

@@ -20,8 +20,8 @@ import java.util.stream.Collectors;
 
 /**
  * The certificate revocation lists (CRLs) that proxies get. Once Envoy has any CRL, it refuses every certificate whose issuer has no
- * current one. An incomplete or outdated set stops calls between applications, so it is reported, and sent only with
- * {@code tls.proxy-revocations: hard-fail}.
+ * current one. An incomplete or outdated set stops calls between applications, so it is reported. Only
+ * {@code tls.proxy-revocations: soft-fail} withholds it, which lets revoked certificates pass.
  *
  * @param pem empty if proxies get no CRL
  * @param leavesOnly whether a CA that has issued only other CAs lacks a CRL, so that proxies cannot check those CAs
@@ -95,7 +95,8 @@ public record ProxyRevocations(String pem, boolean leavesOnly, String digest) {
             problems.accept("tls.revocations: proxies "
                     + (hardFail ? "refuse all certificates of a CA" : "accept revoked certificates")
                     + ", because there is no current CRL of " + TlsCredentials.subject(ca)
-                    + " (expected: one from each CA that proxies trust, which needs the key usage cRLSign)");
+                    + " (expected: one from each CA that proxies trust, which needs the key usage cRLSign)"
+                    + (hardFail ? "; tls.proxy-revocations: soft-fail would accept them, and also revoked ones" : ""));
             if (!hardFail) {
                 return NONE;
             }

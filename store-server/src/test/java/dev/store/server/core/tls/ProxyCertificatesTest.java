@@ -3,6 +3,7 @@ package dev.store.server.core.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.store.server.settings.ProxyTlsSettings;
 import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import dev.store.server.settings.TlsSettings;
@@ -113,7 +114,7 @@ class ProxyCertificatesTest {
     }
 
     @Test
-    void revocationListsThatWouldMakeProxiesRefuseEveryCallerAreReportedAndSentOnlyOnRequest() {
+    void onlySoftFailWithholdsListsThatAreIncompleteOrExpired() {
         X509Bundle leaked = ca.issue("CN=leaked", builder -> builder);
         ca.revoke("revoked.crl", leaked);
         List<X509Certificate> one = List.of(ca.ca().getCertificate());
@@ -142,11 +143,10 @@ class ProxyCertificatesTest {
         assertThat(problems).hasSize(2).allMatch(problem -> problem.contains("refuse all certificates of a CA"));
     }
 
-    private ProxyCertificates openWithHardFail() {
+    private ProxyCertificates openWithRevocations() {
         Map<String, String> settings = ca.settings("node", "require");
         settings.put("tls.proxy-certificates", directory.resolve("proxies").toString());
         settings.put("tls.revocations", directory.resolve("revoked.crl").toString());
-        settings.put("tls.proxy-revocations", "hard-fail");
         return Objects.requireNonNull(
                 ProxyCertificates.open(SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
                         .settings()
@@ -154,11 +154,11 @@ class ProxyCertificatesTest {
     }
 
     @Test
-    void hardFailSendsListsWithoutEntriesAndReportsTheCaThatHasNone() throws IOException {
+    void byDefaultListsAreSentAlthoughOneCaHasNone() throws IOException {
         X509Bundle other = new TestCa(directory, "other").ca();
         Files.writeString(directory.resolve("proxies/ca.pem"), ca.ca().getCertificatePEM() + other.getCertificatePEM());
         ca.revoke("revoked.crl");
-        try (ProxyCertificates certificates = openWithHardFail()) {
+        try (ProxyCertificates certificates = openWithRevocations()) {
             assertThat(certificates.revocations().pem()).startsWith("-----BEGIN X509 CRL");
             assertThat(certificates.problems())
                     .singleElement()
@@ -168,9 +168,27 @@ class ProxyCertificatesTest {
     }
 
     @Test
+    void instancesAreVerifiedUnlessTheOperatorOptsOut() {
+        Map<String, String> settings = ca.settings("node", "require");
+        assertThat(proxySettings(settings).instanceCa()).isEqualTo("system");
+        settings.put("tls.proxy-certificates", directory.resolve("proxies").toString());
+        assertThat(proxySettings(settings).instanceCa()).isEqualTo("store");
+        assertThat(proxySettings(settings).verifiesInstances()).isTrue();
+        settings.put("tls.instance-ca", "none");
+        assertThat(proxySettings(settings).verifiesInstances()).isFalse();
+    }
+
+    private static ProxyTlsSettings proxySettings(Map<String, String> settings) {
+        return SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
+                .settings()
+                .tls()
+                .proxies();
+    }
+
+    @Test
     void aListThatExpiresSoonIsReported() {
         ca.revoke("revoked.crl", Instant.now().minus(Duration.ofDays(29)));
-        try (ProxyCertificates certificates = openWithHardFail()) {
+        try (ProxyCertificates certificates = openWithRevocations()) {
             assertThat(certificates.problems()).singleElement().asString().contains("the CRL of", "expires at");
 
             ca.revoke("revoked.crl");
@@ -182,7 +200,7 @@ class ProxyCertificatesTest {
     @Test
     void aListThatIsNotValidYetIsReportedAndThePreviousOneStays() {
         ca.revoke("revoked.crl");
-        try (ProxyCertificates certificates = openWithHardFail()) {
+        try (ProxyCertificates certificates = openWithRevocations()) {
             ca.revoke("revoked.crl", Instant.now().plus(Duration.ofMinutes(10)));
 
             assertThat(List.of(certificates.reload(), certificates.reload())).containsOnly(false);

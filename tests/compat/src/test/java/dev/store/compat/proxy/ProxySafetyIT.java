@@ -13,7 +13,6 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -31,7 +30,7 @@ class ProxySafetyIT {
 
     @BeforeAll
     static void start() {
-        cluster = new SecuredCluster(Map.of("tls.instance-ca", "store", "tls.proxy-revocations", "hard-fail"));
+        cluster = new SecuredCluster();
         mesh = new SecuredMesh(cluster, "safety");
         List.of("feed", "teller", "edge", "logins").forEach(cluster::user);
         caller = mesh.envoy("caller", "--listen 127.0.0.1:" + HTTP);
@@ -83,7 +82,6 @@ class ProxySafetyIT {
                             .anyMatch(line -> line.contains("fail_verify") && !line.endsWith(": 0"));
                 });
             }
-            assertThat(mesh.store(0, "status")).doesNotContain("tls.instance-ca");
         }
     }
 
@@ -111,19 +109,6 @@ class ProxySafetyIT {
             assertThat(mesh.store(0, "traffic explain open /")).contains("127.0.0.1:" + open.port());
             caller.await("a call with mutual TLS", () -> reached("closed", "/") == closed.port());
             assertThat(reached(RawHttp.get(port, "closed", "/"))).isEqualTo(503);
-        }
-    }
-
-    @Test
-    void doctorReportsBothDefaults() throws GeneralSecurityException {
-        try (SecuredMesh lax = new SecuredMesh("safety-defaults");
-                Backend any = https(lax, new TestCa(lax.directory().resolve("ca.pem")), "other", "web", "127.0.0.1")) {
-            int port = Ports.free();
-            lax.envoy("safety-caller", "--listen 127.0.0.1:" + port)
-                    .await("an unverified call", () -> reached(RawHttp.get(port, "web", "/")) == any.port());
-
-            assertThat(lax.store(1, "doctor")).contains("tls.instance-ca is not set", "hard-fail");
-            assertThat(mesh.store(1, "doctor")).doesNotContain("tls.instance-ca", "hard-fail");
         }
     }
 

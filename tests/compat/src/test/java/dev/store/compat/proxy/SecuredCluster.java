@@ -29,10 +29,9 @@ public final class SecuredCluster {
     private final String token;
     private final Channel channel;
 
-    /** Starts a cluster with further settings, which the caller must {@link #stop}. */
-    SecuredCluster(Map<String, String> settings) {
+    /** Starts a cluster, which the caller must {@link #stop}. */
+    SecuredCluster() {
         Node node = cluster.node("n1");
-        settings.forEach(node::set);
         ca.issue(cluster.directory(), "n1", "n1.member.store", "localhost");
         node.set("tls.mode", "require");
         node.set("tls.certificate", cluster.directory() + "/n1.pem");
@@ -62,7 +61,7 @@ public final class SecuredCluster {
     /** Returns the cluster, and starts it on first use. */
     public static synchronized SecuredCluster shared() {
         if (shared == null) {
-            shared = new SecuredCluster(Map.of());
+            shared = new SecuredCluster();
         }
         return shared;
     }

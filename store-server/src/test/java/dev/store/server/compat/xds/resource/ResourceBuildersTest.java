@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tests the xDS resources that are built from services and traffic policies. */
 class ResourceBuildersTest {
-    private static final InstanceTls NO_CA = new InstanceTls("");
+    private static final InstanceTls NO_CA = new InstanceTls("none");
     private static final NodeInfo GRPC = new NodeInfo("default", "eu", "a", false, false, false, EnvoyTraits.UNKNOWN);
     private static final NodeInfo PROXY = new NodeInfo("default", "eu", "a", true, false, false, EnvoyTraits.UNKNOWN);
 

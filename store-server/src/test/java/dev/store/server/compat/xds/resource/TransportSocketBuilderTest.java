@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests which clients and servers use TLS, depending on the policy and on the ports of the instances. */
 class TransportSocketBuilderTest {
-    private static final InstanceTls NO_CA = new InstanceTls("");
+    private static final InstanceTls NO_CA = new InstanceTls("none");
     private static final NodeInfo PLAIN = new NodeInfo("default", "", "", false, false, false, EnvoyTraits.UNKNOWN);
     private static final NodeInfo CERTIFIED = new NodeInfo("default", "", "", false, false, true, EnvoyTraits.UNKNOWN);
     private static final NodeInfo PROXY = new NodeInfo("default", "", "", true, false, true, EnvoyTraits.UNKNOWN);

@@ -71,7 +71,7 @@ final class InMemoryControlPlane implements ServiceDirectory, TrafficPolicies, X
         context = new XdsContext(
                 "n1",
                 new XdsResourceCache(
-                        this, this, new HostAddresses(resolver, serviceKey -> {}), outline, new InstanceTls("")),
+                        this, this, new HostAddresses(resolver, serviceKey -> {}), outline, new InstanceTls("none")),
                 registry,
                 new GatewayView(new GatewayParser((group, name, type, content) -> null)),
                 new ProxySecrets(null, Authorizer.open()),

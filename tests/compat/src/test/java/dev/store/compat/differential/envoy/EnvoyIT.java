@@ -45,7 +45,8 @@ class EnvoyIT {
 
     @BeforeAll
     static void start() {
-        cluster = Cluster.start(1, Map.of());
+        // The https instance of one test is self-signed. ProxySafetyIT tests the verification.
+        cluster = Cluster.start(1, Map.of("tls.instance-ca", "none"));
     }
 
     @AfterAll
