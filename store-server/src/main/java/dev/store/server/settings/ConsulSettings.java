@@ -17,9 +17,8 @@ public record ConsulSettings(Optional<String> datacenter) {
             "datacenter",
             SettingType.optional(SettingType.text(ClusterSettings.REGION_PATTERN, ClusterSettings.REGION_RANGE)),
             "",
-            "Datacenter name in Consul's HTTP API. Use the same value on all members. If it is set,"
-                    + " requests for another datacenter are rejected. Default: cluster.region. Without either, the name is dc1,"
-                    + " and every name means this cluster.");
+            "Datacenter name in Consul's HTTP API and in DNS. Use the same value on all members. Requests for another"
+                    + " datacenter are rejected. Default: cluster.region, or else dc1.");
 
     ConsulSettings(SettingValues values) {
         this(values.get(DATACENTER).or(() -> values.get(ClusterSettings.REGION)));
@@ -35,7 +34,6 @@ public record ConsulSettings(Optional<String> datacenter) {
 
     /** Whether a request that names this datacenter, or none, is meant for this cluster. */
     public boolean serves(String requested) {
-        return requested.isEmpty()
-                || datacenter.map(requested::equalsIgnoreCase).orElse(true);
+        return requested.isEmpty() || requested.equalsIgnoreCase(datacenterName());
     }
 }

@@ -52,6 +52,7 @@ public final class DnsModule implements ServerModule {
         DnsNameLookup names = new DnsNameLookup(
                 services,
                 regions,
+                context.settings().consul().datacenterName(),
                 () -> DnsMembers.asService(context.replica().info().members()),
                 thread,
                 System::nanoTime);

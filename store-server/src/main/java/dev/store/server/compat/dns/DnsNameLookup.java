@@ -27,6 +27,7 @@ final class DnsNameLookup {
     private final ServiceDirectory services;
     private final ServiceDirectory called;
     private final RegionView regions;
+    private final String datacenter;
     private final Supplier<ResolvedService> members;
     private final Executor indexer;
     private final LongSupplier nanos;
@@ -37,36 +38,37 @@ final class DnsNameLookup {
     /**
      * Creates the lookup.
      *
+     * @param datacenter the name of this cluster, which is its region if it has one
      * @param indexer builds indexes; queries wait for it, so it must have no slow work
      */
     DnsNameLookup(
             ServiceDirectory services,
             RegionView regions,
+            String datacenter,
             Supplier<ResolvedService> members,
             Executor indexer,
             LongSupplier nanos) {
         this.called = services.forCallers();
         this.regions = regions;
+        this.datacenter = datacenter;
         this.services = services;
         this.members = members;
         this.indexer = indexer;
         this.nanos = nanos;
     }
 
-    /** Whether a query names another region. A cluster without a region takes every datacenter for its own. */
+    /** Whether a query names another region. */
     boolean isRemote(QueryName query) {
-        return !regions.own().isEmpty()
-                && !query.datacenter().isEmpty()
-                && !query.datacenter().equals(regions.own());
+        return !query.datacenter().isEmpty() && !query.datacenter().equals(datacenter);
     }
 
-    /** The region that a query is about; empty if this cluster has none. */
+    /** The region that a query is about. */
     String region(QueryName query) {
-        return isRemote(query) ? query.datacenter() : regions.own();
+        return isRemote(query) ? query.datacenter() : datacenter;
     }
 
     String ownRegion() {
-        return regions.own();
+        return datacenter;
     }
 
     /** Fails if a query is about another region, of which this cluster does not know the service. */

@@ -112,7 +112,7 @@ record QueryName(Kind kind, Name domain, String namespace, String datacenter, Li
 
     /** Consul includes the datacenter in the names that it generates. */
     static Name consulOrigin(String region) {
-        return Objects.requireNonNull(DnsHost.name(region.isEmpty() ? "dc1" : region, CONSUL));
+        return Objects.requireNonNull(DnsHost.name(region, CONSUL));
     }
 
     private static QueryName of(Kind kind, Name domain, String namespace, List<String> leadingLabels) {

@@ -28,6 +28,14 @@ class DnsZoneTest {
             .with("com.acme.Pay", InMemoryDns.at("10.0.0.4", 90, "", "v1.2"));
 
     @Test
+    void anotherDatacenterGetsNoRecordsOfThisOne() throws IOException {
+        for (String name : List.of(
+                "web.service.staging.consul.", "web.service.staging.store.", "host.example.com.node.staging.consul.")) {
+            assertThat(dns.respond(name, Type.A).getRcode()).as(name).isEqualTo(Rcode.SERVFAIL);
+        }
+    }
+
+    @Test
     void everySuffixOfAResolvableNameExists() throws IOException {
         for (String full : List.of(
                 "web.service.dc1.consul.",

@@ -41,7 +41,7 @@ final class InMemoryDns implements ServiceDirectory {
                 new ReplicaInfo.MemberAddress(1, "m1", "10.9.0.1:7400", "10.9.0.1:7401", false),
                 new ReplicaInfo.MemberAddress(2, "m2", "10.9.0.2:7400", "10.9.0.2:7401", true));
         DnsNameLookup names = new DnsNameLookup(
-                this, new RegionView(""), () -> DnsMembers.asService(members), Runnable::run, () -> 0);
+                this, new RegionView(""), "dc1", () -> DnsMembers.asService(members), Runnable::run, () -> 0);
         DnsZone zone = new DnsZone(
                 names, new HostLookups(InMemoryDns::resolve), Authorizer.open(), () -> true, Duration.ofSeconds(7));
         responder = new DnsResponder(zone, new DnsMetrics());

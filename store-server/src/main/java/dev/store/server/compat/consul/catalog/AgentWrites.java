@@ -111,14 +111,8 @@ final class AgentWrites {
 
     private static CompletableFuture<ConsulResponse> deregister(ConsulRequest request) {
         String id = request.name("service ID");
-        return write(request, registrar -> {
-            InstanceIdLookup lookup = registrar.lookup();
-            ResolvedInstance found = lookup.service(id, WRITE);
-            if (InstanceIdLookup.isOwn(found.state(), request.callerAddress())) {
-                lookup.deregistered().add(lookup.namespace(), request.callerAddress(), id);
-            }
-            return registrar.deregister(found);
-        });
+        return write(
+                request, registrar -> registrar.deregister(registrar.lookup().service(id, WRITE)));
     }
 
     private static CompletableFuture<ConsulResponse> registerCheck(ConsulRequest request) {

@@ -37,8 +37,11 @@ public final class BlockingIndexCache {
         }
     }
 
-    /** @param readAt the revision of the last read */
-    private record CachedIndex(long index, long newest, int count, long readAt) {}
+    /**
+     * @param since the revision from which the keys are known to be unchanged. If it is above the index, a deletion may lie between them
+     * @param readAt the revision of the last read
+     */
+    private record CachedIndex(long index, long newest, int count, long since, long readAt) {}
 
     private final Map<Selection, CachedIndex> cache = BoundedMap.lru(MAX_ENTRIES);
 
@@ -70,8 +73,11 @@ public final class BlockingIndexCache {
     public synchronized long of(Selection selected, ReadSummary seen, long known) {
         CachedIndex before = cache.get(selected.cacheKey());
         long index;
+        // A key that exists has not been deleted since its mod revision.
+        long since = selected.all || seen.count == 0 ? seen.revision : 0;
         if (before != null && before.newest == seen.newest && before.count == seen.count) {
             index = before.index;
+            since = before.since;
         } else if (before == null || seen.newest > before.index) {
             index = seen.newest;
         } else {
@@ -79,8 +85,22 @@ public final class BlockingIndexCache {
         }
         // An empty result gets the current revision as its index, so that a blocking query waits for the first put.
         long result = Math.max(index == 0 ? seen.revision : index, known <= seen.revision ? known : 0);
-        cache.put(selected.cacheKey(), new CachedIndex(result, seen.newest, seen.count, seen.revision));
+        cache.put(selected.cacheKey(), new CachedIndex(result, seen.newest, seen.count, since, seen.revision));
         return result;
+    }
+
+    /** Whether a deletion after an index may be unknown to the cache, so that only the history can rule it out. */
+    synchronized boolean isUnproven(Selection selected, long index) {
+        CachedIndex last = cache.get(selected.cacheKey());
+        return last != null && last.since > index;
+    }
+
+    /** Notes that a watch has seen no change after an index, up to and including a revision. */
+    synchronized void unchanged(Selection selected, long index, long revision) {
+        CachedIndex last = cache.get(selected.cacheKey());
+        if (last != null && index < last.since && last.since <= revision) {
+            cache.put(selected.cacheKey(), new CachedIndex(last.index, last.newest, last.count, index, last.readAt));
+        }
     }
 
     /**
@@ -93,6 +113,9 @@ public final class BlockingIndexCache {
         CachedIndex last = cache.get(selected.cacheKey());
         if (last == null) {
             return OptionalLong.of(compacted);
+        }
+        if (last.since > index) {
+            return OptionalLong.of(last.since);
         }
         // A new read is compared with the last one, and raises the index only if they differ.
         return last.index > index || last.readAt < compacted ? OptionalLong.of(index) : OptionalLong.empty();

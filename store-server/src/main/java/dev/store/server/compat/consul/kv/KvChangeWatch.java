@@ -1,5 +1,6 @@
 package dev.store.server.compat.consul.kv;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Event;
@@ -7,6 +8,7 @@ import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.WatchCanceled;
 import dev.store.api.v1.WatchCreate;
 import dev.store.api.v1.WatchGrpc;
+import dev.store.api.v1.WatchProgressRequest;
 import dev.store.api.v1.WatchRequest;
 import dev.store.api.v1.WatchResponse;
 import dev.store.server.compat.consul.model.CompanionKeys;
@@ -24,6 +26,7 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
     private final Query query;
     private final KeySelector keys;
     private final long index;
+    private final Progress progress;
     private final CompletableFuture<Long> changed;
 
     private record Query(
@@ -32,15 +35,43 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
             BlockingIndexCache.Selection selected,
             boolean sessions) {
         BlockingQueries.Watch watch(List<KeySelector> parts) {
-            return (index, changed) ->
-                    parts.forEach(keys -> new KvChangeWatch(this, keys, index, changed).watch(index + 1));
+            return (index, changed) -> {
+                Progress progress = new Progress(this, index, parts.size());
+                parts.forEach(keys -> new KvChangeWatch(this, keys, progress, changed).watch(index + 1));
+            };
         }
     }
 
-    private KvChangeWatch(Query query, KeySelector keys, long index, CompletableFuture<Long> changed) {
+    /** Tells the cache once all watches of a query have caught up without a change, so that a later compaction need not wake it. */
+    private static final class Progress {
+        private final Query query;
+        private final long index;
+
+        @GuardedBy("this")
+        private int pending;
+
+        @GuardedBy("this")
+        private long lowest = Long.MAX_VALUE;
+
+        Progress(Query query, long index, int watches) {
+            this.query = query;
+            this.index = index;
+            this.pending = watches;
+        }
+
+        synchronized void reached(long revision) {
+            lowest = Math.min(lowest, revision);
+            if (--pending == 0) {
+                query.indexes.unchanged(query.selected, index, lowest);
+            }
+        }
+    }
+
+    private KvChangeWatch(Query query, KeySelector keys, Progress progress, CompletableFuture<Long> changed) {
         this.query = query;
         this.keys = keys;
-        this.index = index;
+        this.index = progress.index;
+        this.progress = progress;
         this.changed = changed;
     }
 
@@ -80,13 +111,18 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
         ConsulRequest request = query.request;
         ClientCall<WatchRequest, WatchResponse> call =
                 request.store().newCall(WatchGrpc.getWatchMethod(), request.options());
-        ClientCalls.asyncBidiStreamingCall(call, this)
-                .onNext(WatchRequest.newBuilder()
-                        .setCreate(WatchCreate.newBuilder()
-                                .setNamespace(request.namespace())
-                                .setKeys(keys)
-                                .setStartRevision(from))
-                        .build());
+        StreamObserver<WatchRequest> requests = ClientCalls.asyncBidiStreamingCall(call, this);
+        requests.onNext(WatchRequest.newBuilder()
+                .setCreate(WatchCreate.newBuilder()
+                        .setNamespace(request.namespace())
+                        .setKeys(keys)
+                        .setStartRevision(from))
+                .build());
+        if (from == index + 1 && query.indexes.isUnproven(query.selected, index)) {
+            requests.onNext(WatchRequest.newBuilder()
+                    .setProgress(WatchProgressRequest.getDefaultInstance())
+                    .build());
+        }
         var _ = changed.whenComplete((revision, failure) -> call.cancel("the blocking query has finished", null));
     }
 
@@ -99,6 +135,9 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
                 changed.complete(event.getEntry().getModRevision());
                 return;
             }
+        }
+        if (response.getProgress() && !changed.isDone()) {
+            progress.reached(response.getRevision());
         }
         if (response.hasCanceled()) {
             canceled(response.getCanceled());

@@ -76,7 +76,6 @@ public final class ConsulBackend {
     private final RegionView regions;
     private final FeatureLevelCheck level;
     private final CatalogChanges changes;
-    private final DeregisteredIds deregistered = new DeregisteredIds();
 
     public ConsulBackend(AdapterCalls calls, ServerContext context, ServiceDirectory services, RegionView regions) {
         this.regions = regions;
@@ -200,8 +199,7 @@ public final class ConsulBackend {
     /** Finds instances for a caller, after a linearizable read. */
     public CompletableFuture<InstanceIdLookup> instanceLookup(ConsulRequest request, ConsulPermissions permissions) {
         return awaitFresh(request, ReadOptions.getDefaultInstance())
-                .thenApply(revision ->
-                        new InstanceIdLookup(services, permissions, request.callerAddress(), revision, deregistered));
+                .thenApply(revision -> new InstanceIdLookup(services, permissions, request.callerAddress(), revision));
     }
 
     /**
@@ -212,7 +210,7 @@ public final class ConsulBackend {
      * @throws ConsulException if the view has no such check
      */
     public void renewCheck(ConsulRequest request, ConsulPermissions permissions, String check, HealthStatus reported) {
-        InstanceIdLookup lookup = new InstanceIdLookup(services, permissions, request.callerAddress(), 0, deregistered);
+        InstanceIdLookup lookup = new InstanceIdLookup(services, permissions, request.callerAddress(), 0);
         ResolvedInstance owner = lookup.ownerOf(check);
         long lease =
                 services.leaseOf(lookup.namespace(), Instances.ref(owner.registered()), StoredFields.checkName(check));

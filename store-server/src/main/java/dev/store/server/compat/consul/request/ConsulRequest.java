@@ -100,7 +100,7 @@ public record ConsulRequest(
             throw new ConsulException(
                     500,
                     "No path to datacenter: " + field + " is " + ConsulJson.quoteForError(requested)
-                            + "; leave it out or use " + datacenter()
+                            + "; leave it out or use " + datacenter() + ", which consul.datacenter sets"
                             + (backend.linkedRegions().isEmpty()
                                     ? ""
                                     : ". Only the services of a linked region can be read"));

@@ -24,20 +24,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Finds a service instance by a service id or check id alone, which is all that Consul's clients send.
  *
- * <p>The result is the newest instance with that id on the caller's host. If that host has none, the result is the
- * instance with that id on another host, provided that there is only one. Instances that were registered through
+ * <p>The result is the newest instance with that id on the caller's host. Another host's instance is never found,
+ * because many hosts use the same id, and a host may deregister an id that it has not registered. Instances that were registered through
  * {@code catalog/register} are never found. Instances of services on which the caller has no permission are ignored, so
  * the id of such an instance looks like an unknown one.
  *
  * @param services this member's view, which has reached the revision of a linearizable read
  * @param host the caller's address, which is the name of its node
  */
-public record InstanceIdLookup(
-        ServiceDirectory services,
-        ConsulPermissions permissions,
-        String host,
-        long revision,
-        DeregisteredIds deregistered) {
+public record InstanceIdLookup(ServiceDirectory services, ConsulPermissions permissions, String host, long revision) {
     private static final List<String> IMPLIED_CHECKS = List.of("service:", "_service_maintenance:");
 
     public String namespace() {
@@ -113,8 +108,7 @@ public record InstanceIdLookup(
         Optional<ResolvedInstance> ofNode = Optional.ofNullable(node).filter(resolved -> has(resolved, check));
         List<ResolvedInstance> candidates = anyWith(check);
         return ofNode.filter(this::mayWrite)
-                .or(() -> pick(candidates, AccessAction.ACCESS_ACTION_WRITE)
-                        .filter(resolved -> ofNode.isEmpty() || isOwn(resolved.state(), host)))
+                .or(() -> pick(candidates, AccessAction.ACCESS_ACTION_WRITE))
                 .or(() -> ofNode)
                 .orElseThrow(() -> ConsulException.notFound("Unknown check ID " + ConsulJson.quoteForError(check)
                         + ". Ensure that the check ID is passed, not the check name."));
@@ -149,17 +143,9 @@ public record InstanceIdLookup(
     }
 
     private Optional<ResolvedInstance> among(List<ResolvedInstance> candidates, Predicate<String> visible) {
-        List<ResolvedInstance> matching = LazyLists.filter(
-                candidates,
-                resolved -> !StoredFields.source(resolved.registered()).equals(StoredFields.CATALOG)
-                        && visible.test(resolved.registered().getService()));
-        Optional<ResolvedInstance> own = matching.stream()
-                .filter(resolved -> isOwn(resolved.state(), host))
+        return candidates.stream()
+                .filter(resolved -> isOwn(resolved.state(), host)
+                        && visible.test(resolved.registered().getService()))
                 .max(Comparator.comparingLong(resolved -> resolved.state().getModRevision()));
-        return own.isPresent() || matching.size() != 1
-                ? own
-                : Optional.of(matching.get(0))
-                        .filter(only -> !deregistered.contains(
-                                namespace(), host, only.registered().getId()));
     }
 }

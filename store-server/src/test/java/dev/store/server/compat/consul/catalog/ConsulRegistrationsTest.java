@@ -164,15 +164,27 @@ class ConsulRegistrationsTest extends OneNode {
     }
 
     @Test
-    void aRepeatedDeregistrationDoesNotReachAnotherHost() {
-        registerInRegistry(
-                ServiceDefinitionTranslator.ofAgent(ConsulJson.object().put("Name", "web"), "10.0.0.9").toBuilder());
-        put("agent/service/maintenance/web?enable=true", "");
-        register("{'Name':'web'}");
+    void anIdNeverMeansTheInstanceOfAnotherHost() {
+        register("{'Name':'web','Check':{'TTL':'1h','Status':'passing'}}");
+        Instance own = instances("web").get(0).getInstance();
         put("agent/service/deregister/web", "");
+        registerInRegistry(
+                ServiceDefinitionTranslator.ofAgent(ConsulJson.object().put("Name", "web"), "10.0.0.9").toBuilder()
+                        .addAllChecks(own.getChecksList()));
+        List<String> before = checks("health/checks/web");
 
-        assertThat(send("agent/service/deregister/web", "").status()).isEqualTo(404);
-        assertThat(checks("health/checks/web")).containsExactly("_service_maintenance:web critical");
+        for (String path : List.of(
+                "service/deregister/web",
+                "service/maintenance/web?enable=true",
+                "check/fail/service:web",
+                "check/pass/service:web",
+                "check/deregister/service:web")) {
+            assertThat(send("agent/" + path, "").status()).as(path).isEqualTo(404);
+        }
+        assertThat(send("agent/check/register", "{'Name':'c','ServiceID':'web','TTL':'1h'}")
+                        .status())
+                .isEqualTo(404);
+        assertThat(checks("health/checks/web")).hasSize(1).isEqualTo(before);
     }
 
     @Test

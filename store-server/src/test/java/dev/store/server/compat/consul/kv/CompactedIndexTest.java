@@ -49,6 +49,44 @@ class CompactedIndexTest extends OneNode {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aDeletionBeforeTheMembersFirstReadEndsTheWait(boolean readsBeforeCompaction) {
+        long index = node().revision();
+        consul.delete(prefix + "a");
+        if (readsBeforeCompaction) {
+            consul.get(prefix + "?recurse");
+        }
+        compact();
+        consul.get(prefix + "?recurse");
+
+        assertWakes("?recurse", index);
+    }
+
+    @Test
+    void aDeletionBehindANewerPutEndsTheWait() {
+        consul.get(prefix + "?recurse");
+        consul.put(prefix + "c", "3");
+        long index = node().revision();
+        consul.delete(prefix + "a");
+        consul.get(prefix + "?recurse");
+        compact();
+        consul.get(prefix + "?recurse");
+
+        assertWakes("?recurse", index);
+    }
+
+    @Test
+    void aPrefixThatAWatchFoundUnchangedKeepsItsIndexAfterACompaction() {
+        consul.put("kv/other", "written before the first read");
+        long index = consul.get(prefix + "?recurse").index();
+        String poll = prefix + "?recurse&index=" + index + "&wait=500ms";
+        assertThat(consul.get(poll).index()).isEqualTo(index);
+        compact();
+
+        assertThat(consul.get(poll).index()).isEqualTo(index);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"?recurse", "a?stale", "absent?stale"})
     void aQuietQueryKeepsItsIndexAndWaits(String query) {
         long index = consul.get(prefix + query).index();

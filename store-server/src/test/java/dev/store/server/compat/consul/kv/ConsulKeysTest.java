@@ -377,7 +377,8 @@ class ConsulKeysTest extends OneNode {
         assertThat(txn(List.of(op("set", "").replace("}}", ",\"Namespace\":\"other\"}}")))
                         .body())
                 .startsWith("Namespace");
-        assertThat(consul.get(key + "?dc=any&partition=default").status()).isEqualTo(404);
+        assertThat(consul.put(key + "?dc=staging", "1").body()).startsWith("No path to datacenter");
+        assertThat(consul.get(key + "?dc=dc1&partition=default").status()).isEqualTo(404);
     }
 
     @Test

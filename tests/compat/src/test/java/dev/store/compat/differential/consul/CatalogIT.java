@@ -313,7 +313,6 @@ class CatalogIT {
         both.register("{'Name':'a','Tags':['new']}");
         differs("check-copies", "health/checks/a", "/0/ServiceTags");
         differs("newer-service-fields", "agent/service/a", "/Datacenter");
-        pair.get("catalog/services?dc=dc2").differs(both.comparison(), "any-datacenter");
         differs("newer-service-fields", "agent/health/service/id/a", "/Checks/0/Type");
         differs("newer-service-fields", "catalog/services?filter=ServiceName==none", "/a");
         differs("generated-values", "agent/service/a", "/ContentHash");

@@ -33,7 +33,7 @@ class KeysAndSessionsIT {
 
     @BeforeAll
     static void start() {
-        pair = ConsulPair.start(Map.of("consul.datacenter", "dc1"));
+        pair = ConsulPair.start(Map.of());
     }
 
     @AfterAll

@@ -244,7 +244,6 @@ class DnsDifferentialIT {
         differs("dns-more-names", "listed.service.default.ns.consul", Type.A);
         differs("dns-more-names", "_listed._tcp.consul", Type.A);
         differs("dns-more-names", "listed.service.store", Type.A);
-        differs("dns-datacenter", "listed.service.dc2.consul", Type.A);
         differs("dns-other-types", "listed.service.consul", Type.TXT);
         differs("dns-other-types", "7f080001.addr.consul", Type.AAAA);
         differs("dns-other-types", "listed.service.consul", Type.SOA);
