@@ -33,7 +33,7 @@ final class CrashLoop {
                 .roles()
                 .create("dns", Grant.of(Kind.SERVICES, Action.READ))
                 .join();
-        store.access().users().createWithoutPassword("anonymous", "dns").join();
+        store.access().users().createWithoutPassword("anonymous:dns", "dns").join();
         store.services().register(StoreActivities.instance(SERVICE, 0, HEALTHY)).join();
         store.services()
                 .register(StoreActivities.instance(SERVICE, 1, "127.0.0.3"))

@@ -201,7 +201,7 @@ final class HttpProbes {
         return token.isEmpty() ? request : request.header("Authorization", "Bearer " + TestAccessControl.secret(token));
     }
 
-    /** Queries each form of DNS name. DNS has no credentials: the caller is the user {@code anonymous}. */
+    /** Queries each form of DNS name. DNS has no credentials: the caller is the user {@code anonymous:dns}. */
     static void dns(ResponseCollector probes, int port) throws IOException {
         for (String name : NAMES.subList(1, NAMES.size())) {
             for (String form : List.of(

@@ -78,7 +78,7 @@ class LeastPermissionTest {
                                 grant(configuration, "spring/application*", READ)));
         roles.forEach((name, grants) ->
                 permissions.role(name, grants.toArray(Grant[]::new)).token(name, name));
-        permissions.user("anonymous", "caller");
+        permissions.user("anonymous:dns", "caller");
     }
 
     /** @param names one name, or a prefix followed by an asterisk */

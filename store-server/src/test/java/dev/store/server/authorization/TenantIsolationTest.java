@@ -158,7 +158,7 @@ class TenantIsolationTest {
 
     @Test
     void dnsDoesNotRevealWhetherAnotherTenantHasAService() throws IOException {
-        permissions.user("anonymous", NARROW);
+        permissions.user("anonymous:dns", NARROW);
 
         for (String form :
                 List.of("own.NAME.service.store.", "NAME.service.store.", "_NAME._own.store.", "NAME.node.store.")) {
@@ -172,7 +172,6 @@ class TenantIsolationTest {
 
     @Test
     void aZooKeeperClientReadsAndChangesNothingOfAnotherTenant() throws Exception {
-        permissions.user("anonymous");
         TestCluster.Node node = cluster.node(0);
         try (ZooKeeperClient owner = new ZooKeeperClient(node).withToken(TestAccessControl.secret("root"));
                 ZooKeeperClient anonymous = new ZooKeeperClient(node);
@@ -199,7 +198,7 @@ class TenantIsolationTest {
     }
 
     private static void assertIsolated(String token, Function<Descriptor, Set<Message>> requests) throws Exception {
-        permissions.user("anonymous");
+        permissions.user("anonymous:dns");
         try (ResponseCollector probes = new ResponseCollector()) {
             Map<String, String> before = otherTenant.state();
             long leaseMs = otherTenant.remainingLeaseMs();
@@ -237,7 +236,7 @@ class TenantIsolationTest {
         }
         new HttpProbes(probes, generated, cluster.node(0).clientEndpoint(), token).everyRoute(otherTenant.session());
         if (!token.isEmpty()) {
-            permissions.user("anonymous", token);
+            permissions.user("anonymous:dns", token);
         }
         HttpProbes.dns(probes, dnsPort);
         probes.awaitAll();

@@ -7,7 +7,6 @@ import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.ReadFilter;
-import io.grpc.Metadata;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
@@ -41,7 +40,23 @@ record DnsPermissions(Authorizer authorizer, Caller caller, String namespace) {
             // An invalid namespace has no data.
             return CompletableFuture.completedFuture(caller);
         }
-        return authorizer.authorize(new Metadata(), null, by, METHOD, readPermission(services));
+        RequiredPermission required = readPermission(services);
+        try {
+            authorizer.require(by, METHOD, required);
+            return CompletableFuture.completedFuture(by);
+        } catch (StoreException e) {
+            // This member may not have applied a new grant yet.
+            return authorizer.catchUp().thenRun(() -> requireOrReport(by, required));
+        }
+    }
+
+    private void requireOrReport(Caller by, RequiredPermission required) {
+        try {
+            authorizer.require(by, METHOD, required);
+        } catch (StoreException denied) {
+            authorizer.reportDenial(by, METHOD, denied, /* enforced= */ true);
+            throw denied;
+        }
     }
 
     private RequiredPermission readPermission(NameRange services) {

@@ -3,6 +3,7 @@ package dev.store.server.compat.dns;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.raft.Caller;
+import dev.store.server.core.auth.Authorizer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.util.concurrent.CompletableFuture;
@@ -90,7 +91,7 @@ final class DnsResponder {
         }
         try {
             DnsResponseBuilder reply = new DnsResponseBuilder(query, udp ? udpBytes(query.getOPT(), from) : TCP_BYTES);
-            Caller caller = Caller.anonymous(address(from), DNS);
+            Caller caller = Caller.anonymous(address(from), DNS).as(Authorizer.DNS_USER, 0);
             return zone.resolve(
                     new DnsQuery(caller, local, reply, query.getQuestion().getType()));
         } catch (RuntimeException e) {

@@ -2,6 +2,7 @@ package dev.store.server.core.auth;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.Sha256;
 import dev.store.api.v1.AccessMode;
@@ -30,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * checks and differ only in {@link #deny}.
  */
 public final class Authorizer {
+    /** The user that DNS queries run as. No credential authenticates as it, so its roles open no other protocol. */
+    public static final String DNS_USER = "anonymous:dns";
+
     /**
      * The timeout for catching up with the leader. A lagging member may not yet know a user or permission that another
      * member has acknowledged.
@@ -336,9 +340,15 @@ public final class Authorizer {
             return Identity.ANONYMOUS;
         }
         try {
-            return token == null
+            Identity identity = token == null
                     ? authenticator.certificate(ClientCertificate.decode(String.valueOf(certificate)))
                     : authenticator.token(token);
+            if (identity.principal().equals(DNS_USER)) {
+                throw new StoreException(
+                        ErrorCode.UNAUTHENTICATED,
+                        "the user " + DNS_USER + " is only for DNS queries (expected: another user)");
+            }
+            return identity;
         } catch (StoreException e) {
             deny(table(), from, method, e);
             return Identity.ANONYMOUS;

@@ -4,13 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ChangeUserRequest;
+import dev.store.api.v1.DeleteUserRequest;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.LoginRequest;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.RegisterRequest;
+import dev.store.server.compat.consul.ConsulClient;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
@@ -55,10 +61,37 @@ class DnsPortTest {
             assertThat(query(port, true).getSection(Section.ANSWER)).hasSize(1);
 
             TestAccessControl permissions = TestAccessControl.enforce(node);
+            permissions.user("anonymous", "reader");
             assertThat(query(port, false).getRcode()).isEqualTo(Rcode.REFUSED);
 
+            assertTheGrantOpensOnlyDns(permissions, node, port);
             assertOnlyReadableServicesShow(permissions, port);
         }
+    }
+
+    private static void assertTheGrantOpensOnlyDns(TestAccessControl permissions, TestCluster.Node node, int port)
+            throws IOException {
+        var access = AccessGrpc.newBlockingStub(permissions.as("root"));
+        var _ = access.deleteUser(
+                DeleteUserRequest.newBuilder().setName("anonymous").build());
+        var _ = access.changeUser(ChangeUserRequest.newBuilder()
+                .setName(Authorizer.DNS_USER)
+                .setCreate(true)
+                .setPassword("correct horse")
+                .addAddRoles("reader")
+                .build());
+        String token = access.login(LoginRequest.newBuilder()
+                        .setUser(Authorizer.DNS_USER)
+                        .setPassword("correct horse")
+                        .build())
+                .getToken();
+
+        assertThat(query(port, false).getSection(Section.ANSWER)).hasSize(1);
+        ConsulClient consul = new ConsulClient(node.server().clientPort());
+        assertThat(consul.get("catalog/service/web").body()).doesNotContain("10.0.0.1");
+        assertThat(consul.get("catalog/service/web?token=" + token).body()).contains("only for DNS");
+        var _ = access.deleteUser(
+                DeleteUserRequest.newBuilder().setName(Authorizer.DNS_USER).build());
     }
 
     /** The service {@code web} exists and is not readable. */
@@ -68,7 +101,7 @@ class DnsPortTest {
                 .addActions(AccessAction.ACCESS_ACTION_READ)
                 .setNames(KeySelector.newBuilder().setPrefix(ByteString.copyFromUtf8("own")))
                 .build();
-        permissions.role("own", own).user("anonymous", "own");
+        permissions.role("own", own).user(Authorizer.DNS_USER, "own");
         DiscoveryGrpc.newBlockingStub(permissions.as("root"))
                 .register(RegisterRequest.newBuilder()
                         .setInstance(Instance.newBuilder()
