@@ -40,7 +40,7 @@ class DnsZoneTest {
         for (String full : List.of(
                 "web.service.dc1.consul.",
                 "web.service.default.ns.store.",
-                "web.service.default.ns.other.dc.store.",
+                "web.service.default.ns.dc1.dc.store.",
                 "_http._tcp.web.service.store.",
                 "_http._tcp.green.web.service.store.",
                 "_web._green.service.store.",
