@@ -232,12 +232,6 @@ public interface Replica extends AutoCloseable {
      */
     History history();
 
-    /**
-     * The newest applied timestamp that this replica has not written since it started, in ms since 1970. If it began the log, the
-     * timestamp of the first entry counts too. It is 0 for an empty log, and fails with {@code NOT_READY} while no state is open.
-     */
-    long independentTimeMs();
-
     /** Completes when the compacted versions up to this revision have been removed from this member's files. */
     CompletableFuture<Void> awaitPhysicalCompaction(long revision);
 

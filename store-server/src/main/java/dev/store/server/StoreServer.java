@@ -43,6 +43,7 @@ import dev.store.server.core.read.Reads;
 import dev.store.server.core.records.LeaderLossDetector;
 import dev.store.server.core.records.RecordFeed;
 import dev.store.server.core.records.Records;
+import dev.store.server.core.records.TrustedClock;
 import dev.store.server.core.snapshot.SnapshotStreams;
 import dev.store.server.core.tls.NodeTls;
 import dev.store.server.process.node.BuiltInModules;
@@ -190,7 +191,7 @@ public final class StoreServer implements AutoCloseable {
 
     private void startJobs(LoadMonitor load) {
         AutoCompaction compaction =
-                new AutoCompaction(replica, settings.history(), retentionClock()::nanoTime, retentionClock()::millis);
+                new AutoCompaction(replica, settings.history(), context.clock(), retentionClock()::millis);
         LeaderLossDetector leaderLoss = new LeaderLossDetector(
                 () -> replica.info().leader() != null,
                 replica::isLeftBehind,
@@ -204,6 +205,9 @@ public final class StoreServer implements AutoCloseable {
             }
             replica.setClientLoad(load.check());
         });
+        threads.every(Duration.ofSeconds(1), "ages", context.clock()::observe);
+        threads.every(
+                Duration.ofMinutes(1), "save ages", () -> threads.background().execute(context.clock()::save));
         threads.every(settings.history().checkInterval(), "compaction", compaction::run);
         threads.every(Duration.ofSeconds(10), "connections", this::disconnectRemovedMembers);
         threads.every(Duration.ofSeconds(1), "cut off", leaderLoss);
@@ -292,6 +296,11 @@ public final class StoreServer implements AutoCloseable {
         return threads.retentionClock();
     }
 
+    /** The ages of records. */
+    TrustedClock trustedClock() {
+        return context.clock();
+    }
+
     /** The node's replica. */
     public Replica replica() {
         return replica;
@@ -327,6 +336,7 @@ public final class StoreServer implements AutoCloseable {
             port.shutdownNow();
         }
         threads.stopJobs();
+        context.clock().save();
         reads.close();
         feed.close();
         modules.forEach(ServerModule::close);
@@ -374,7 +384,17 @@ public final class StoreServer implements AutoCloseable {
                         reads.forStreams(),
                         threads.timer()),
                 metrics,
-                threads);
+                threads,
+                new TrustedClock(
+                        settings.node().data().resolve(TrustedClock.FILE),
+                        retentionClock()::nanoTime,
+                        retentionClock()::millis,
+                        this::revisionIfReady));
+    }
+
+    private long revisionIfReady() {
+        ReplicaInfo info = replica.info();
+        return info.ready() ? info.revision() : 0;
     }
 
     /** Starts the memory accounting, and creates the status reporter. */

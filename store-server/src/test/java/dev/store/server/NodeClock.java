@@ -7,6 +7,7 @@ public final class NodeClock {
     private NodeClock() {}
 
     public static void advance(StoreServer server, Duration time) {
+        server.trustedClock().observe();
         server.retentionClock().advance(time);
     }
 }

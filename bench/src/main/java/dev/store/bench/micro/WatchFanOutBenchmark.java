@@ -125,10 +125,5 @@ public class WatchFanOutBenchmark {
             throw new IllegalStateException(
                     "history was read from " + fromRevision + " (expected: no watcher falls behind)");
         }
-
-        @Override
-        public long revisionAt(long wallTimeMs) {
-            return 0;
-        }
     }
 }

@@ -107,11 +107,6 @@ final class KeyspaceHolder implements History, WatchSource {
     }
 
     @Override
-    public long revisionAt(long wallTimeMs) {
-        return with(keyspace -> keyspace.history().revisionAt(wallTimeMs));
-    }
-
-    @Override
     public ImportMarks importMarks() {
         return with(keyspace -> keyspace.history().importMarks());
     }

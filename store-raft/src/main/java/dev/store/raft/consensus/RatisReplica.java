@@ -325,11 +325,6 @@ public final class RatisReplica implements Replica {
     }
 
     @Override
-    public long independentTimeMs() {
-        return core.proposer().independentTimeMs();
-    }
-
-    @Override
     public CompletableFuture<Void> awaitPhysicalCompaction(long revision) {
         return core.holder().with(keyspace -> keyspace.awaitPhysicalCompaction(revision));
     }

@@ -47,14 +47,6 @@ public interface History {
     }
 
     /**
-     * The last retained revision whose leader timestamp is at or before a time; the compaction revision if all retained
-     * revisions are later.
-     *
-     * @param wallTimeMs ms since 1970
-     */
-    long revisionAt(long wallTimeMs);
-
-    /**
      * One page of history.
      *
      * @param revisions the revisions with matching changes, ascending

@@ -74,13 +74,11 @@ class ImportTest {
 
     @Test
     void aJumpKeepsTheHistory() {
-        test.wallTimeMs += 10;
         assertThat(test.apply(command(batch(1L << 40))).getRevision()).isEqualTo((1L << 40) + 1);
 
         assertThat(test.get("own", 2).orElseThrow().version()).isEqualTo(2);
         assertThat(test.keys(Commands.range(Commands.prefix("")).setRevision(1L << 40)))
                 .containsExactly("own");
-        assertThat(test.keyspace.history().revisionAt(test.wallTimeMs - 1)).isEqualTo(5);
         test.apply(Commands.compact(1_000));
         assertThat(test.get("own", 1_000)).isEqualTo(test.get("own"));
     }

@@ -23,6 +23,7 @@ final class DataPermissions {
             "PLACE",
             "applying",
             "proof",
+            "uptime",
             "raft",
             "db",
             "snapshots",

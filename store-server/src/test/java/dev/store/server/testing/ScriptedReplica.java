@@ -37,7 +37,6 @@ public final class ScriptedReplica implements Replica {
     private MemberRole role = MemberRole.MEMBER_ROLE_LEADER;
     private long revision = 1;
     private boolean ready = true;
-    private long independentTimeMs;
     private @Nullable History history;
     private CompletableFuture<CommandResult> nextResult =
             CompletableFuture.completedFuture(CommandResult.getDefaultInstance());
@@ -74,10 +73,6 @@ public final class ScriptedReplica implements Replica {
         this.history = history;
     }
 
-    public void setIndependentTimeMs(long timeMs) {
-        this.independentTimeMs = timeMs;
-    }
-
     public void setReady(boolean ready) {
         this.ready = ready;
     }
@@ -108,11 +103,6 @@ public final class ScriptedReplica implements Replica {
     @Override
     public boolean isLeader() {
         return false;
-    }
-
-    @Override
-    public long independentTimeMs() {
-        return independentTimeMs;
     }
 
     @Override

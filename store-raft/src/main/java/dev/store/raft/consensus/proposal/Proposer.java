@@ -117,11 +117,6 @@ public final class Proposer implements AutoCloseable {
         traceListener = observer;
     }
 
-    /** See {@link dev.store.raft.Replica#independentTimeMs}. */
-    public long independentTimeMs() {
-        return timestamps.independentMs();
-    }
-
     /** Queues a command. */
     public CompletableFuture<CommandResult> propose(Command submitted) {
         Command command =

@@ -7,12 +7,10 @@ import dev.store.raft.keyspace.ImportMarks;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.mvcc.HistoryReader;
 import dev.store.raft.keyspace.rows.ImportMarksRow;
-import dev.store.raft.keyspace.rows.LoggedChange;
 import dev.store.raft.keyspace.rows.MetaState;
 import dev.store.raft.keyspace.rows.Rows;
 import dev.store.raft.storage.OrderedReader;
 import dev.store.raft.storage.OrderedStore;
-import dev.store.raft.storage.RowCursor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,32 +63,6 @@ final class StoredHistory implements History {
                 return HistoryPage.empty(through);
             }
             return new HistoryReader(reader, query).read(fromRevision, after, through);
-        }
-    }
-
-    @Override
-    public long revisionAt(long wallTimeMs) {
-        try (OrderedReader reader = store.snapshot()) {
-            MetaState meta = meta(reader);
-            long low = meta.compactRevision();
-            long high = meta.revision();
-            // Invariant: revision `low` is at or before the time (or the compaction revision), `high + 1` is after it.
-            while (low < high) {
-                long middle = low + (high - low + 1) / 2;
-                if (timeOf(reader, middle) <= wallTimeMs) {
-                    low = middle;
-                } else {
-                    high = middle - 1;
-                }
-            }
-            return low;
-        }
-    }
-
-    /** A revision that an import has skipped has the time of the next change. */
-    private static long timeOf(OrderedReader reader, long revision) {
-        try (RowCursor rows = reader.cursor(Rows.revisionStart(revision), Rows.revisionStart(Long.MAX_VALUE))) {
-            return rows.first() ? LoggedChange.decode(rows.value()).atMs() : Long.MAX_VALUE;
         }
     }
 

@@ -266,18 +266,6 @@ class StoredKeyspaceTest {
     }
 
     @Test
-    void theRevisionAtATimeIsTheLastOneNotYounger() {
-        for (int i = 1; i <= 10; i++) {
-            test.wallTimeMs = i * 1_000L;
-            test.apply(put("a", "v" + i));
-        }
-        assertThat(test.keyspace.history().revisionAt(4_500)).isEqualTo(4);
-        assertThat(test.keyspace.history().revisionAt(4_000)).isEqualTo(4);
-        assertThat(test.keyspace.history().revisionAt(500)).isZero();
-        assertThat(test.keyspace.history().revisionAt(99_000)).isEqualTo(10);
-    }
-
-    @Test
     void aRetriedOperationReturnsTheFirstResultAndChangesNothing() {
         CommandResult first = test.apply(as(5, 1, put("a", "1")));
         test.apply(put("a", "other"));

@@ -4,6 +4,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.v1.ZnodeCommand;
 import dev.store.raft.v1.ZnodeOp;
 import dev.store.raft.v1.ZnodeWrites;
+import dev.store.server.core.records.TrustedClock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -23,18 +24,21 @@ final class ZnodeReaper implements Runnable {
 
     private final ZnodeTree tree;
     private final ZnodeStore store;
+    private final TrustedClock clock;
     private final AtomicBoolean running = new AtomicBoolean();
 
-    ZnodeReaper(ZnodeTree tree, ZnodeStore store) {
+    ZnodeReaper(ZnodeTree tree, ZnodeStore store, TrustedClock clock) {
         this.tree = tree;
         this.store = store;
+        this.clock = clock;
     }
 
     @Override
     public void run() {
+        clock.observe();
         if (running.compareAndSet(false, true)) {
             var _ = CompletableFuture.completedFuture(null)
-                    .thenCompose(start -> delete(tree.read(nodes -> nodes.expired(System.currentTimeMillis()))))
+                    .thenCompose(start -> delete(tree.read(nodes -> nodes.expired(clock))))
                     .whenComplete((done, failure) -> {
                         running.set(false);
                         if (failure != null) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.znode.Znode;
 import dev.store.raft.keyspace.znode.ZnodePaths;
+import dev.store.server.core.records.RecordAge;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -91,9 +92,14 @@ final class Znodes {
     }
 
     /** The containers and TTL nodes that should be deleted at a time. */
-    List<String> expired(long nowMs) {
+    List<String> expired(RecordAge ages) {
         return expirable.stream()
-                .filter(path -> Objects.requireNonNull(find(path)).isExpired(nowMs))
+                .filter(path -> {
+                    Znode node = Objects.requireNonNull(find(path));
+                    long modifiedMs = node.value().getMtime();
+                    return node.isExpired(
+                            modifiedMs + ages.ageMs(modifiedMs, node.value().getMzxid()));
+                })
                 .toList();
     }
 

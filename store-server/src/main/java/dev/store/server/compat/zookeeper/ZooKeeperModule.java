@@ -59,7 +59,8 @@ public final class ZooKeeperModule implements ServerModule {
     public void open(ServerContext context, Ports ports) throws IOException {
         ZooKeeperSettings settings = context.settings().zookeeper();
         ZnodeStore store = new ZnodeStore(context, tree);
-        context.everyOnLeader(settings.containerCheckInterval(), "znode reaper", new ZnodeReaper(tree, store));
+        context.everyOnLeader(
+                settings.containerCheckInterval(), "znode reaper", new ZnodeReaper(tree, store, context.clock()));
         ServicePaths services = new ServicePaths(settings.servicePaths(), tree);
         imports.accept(new TreeImports(context, tree, services));
         ServiceMirror started = new ServiceMirror(context, tree, services, directory, writer.get());

@@ -1,15 +1,18 @@
 package dev.store.server.core.access;
 
 import com.google.common.collect.Lists;
+import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.Credential;
+import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.AccessLoginRecord;
 import dev.store.raft.v1.AccessTokenRecord;
-import dev.store.server.core.records.TrustedClock;
+import dev.store.server.core.records.RecordAge;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,7 +48,7 @@ public final class ExpiredCredentials {
     private final Replica replica;
     private final int keptTokens;
     private final ObjLongConsumer<String> tokenDeleted;
-    private final TrustedClock clock;
+    private final RecordAge ages;
 
     /**
      * Creates the job.
@@ -52,24 +56,19 @@ public final class ExpiredCredentials {
      * @param tokenDeleted receives the name of each deleted token and the revision, for the audit log
      */
     public ExpiredCredentials(
-            Accounts accounts, Replica replica, int keptTokens, ObjLongConsumer<String> tokenDeleted) {
+            Accounts accounts, Replica replica, RecordAge ages, int keptTokens, ObjLongConsumer<String> tokenDeleted) {
         this.accounts = accounts;
         this.replica = replica;
         this.keptTokens = keptTokens;
         this.tokenDeleted = tokenDeleted;
-        this.clock = new TrustedClock(replica);
+        this.ages = ages;
     }
 
-    /**
-     * Deletes the expired credentials if this member leads. It trusts the wall clock only as far as {@link TrustedClock}
-     * confirms it. One thread calls it. A failure is logged, not returned.
-     */
-    public CompletableFuture<?> run(long wallTimeMs, long nanos) {
-        if (!replica.info().ready()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        long nowMs = Math.min(wallTimeMs, clock.advance(nanos));
-        return replica.isLeader() ? deleteExpiredAt(nowMs - GRACE.toMillis()) : CompletableFuture.completedFuture(null);
+    /** Deletes the expired credentials if this member leads. A failure is logged, not returned. */
+    public CompletableFuture<?> run(long wallTimeMs) {
+        return replica.info().ready() && replica.isLeader()
+                ? deleteExpiredAt(wallTimeMs - GRACE.toMillis())
+                : CompletableFuture.completedFuture(null);
     }
 
     private CompletableFuture<?> deleteExpiredAt(long cutoffMs) {
@@ -114,20 +113,32 @@ public final class ExpiredCredentials {
                 .thenAccept(changed -> tokens.forEach(name -> tokenDeleted.accept(name, changed.revision())));
     }
 
-    private static void deleteIfUnchanged(AccountDraft draft, Credential credential, List<String> deletedTokens) {
+    private void deleteIfUnchanged(AccountDraft draft, Credential credential, List<String> deletedTokens) {
         if (isToken(credential)) {
             String name = credential.principal().substring(AccessTable.TOKEN_PREFIX.length());
             StoredAccount<AccessTokenRecord> token = draft.token(name);
-            if (token != null && token.content().getExpiresAtMs() == credential.expiresAtMs()) {
+            if (token != null
+                    && token.content().getExpiresAtMs() == credential.expiresAtMs()
+                    && hasLivedOut(draft.find(RecordKey.of(RecordKind.TOKEN, name)), credential)) {
                 draft.delete(RecordKind.TOKEN, name);
                 deletedTokens.add(name);
             }
         } else {
             AccessLoginRecord login = draft.login(credential.principal(), credential.id());
-            if (login != null && login.getExpiresAtMs() == credential.expiresAtMs()) {
-                draft.delete(Logins.key(credential.principal(), credential.id()));
+            ByteString key = Logins.key(credential.principal(), credential.id());
+            if (login != null
+                    && login.getExpiresAtMs() == credential.expiresAtMs()
+                    && hasLivedOut(draft.find(key), credential)) {
+                draft.delete(key);
             }
         }
+    }
+
+    /** Whether a credential's record is as old as its lifetime, which a wrong wall clock cannot pretend. */
+    private boolean hasLivedOut(@Nullable KeyRecord row, Credential credential) {
+        return row != null
+                && credential.isExpired(
+                        row.modifiedAtMs() + ages.ageMs(row.modifiedAtMs(), row.modRevision()) - GRACE.toMillis());
     }
 
     private static boolean isToken(Credential credential) {

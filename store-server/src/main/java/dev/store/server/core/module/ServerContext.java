@@ -12,6 +12,7 @@ import dev.store.server.core.peer.GrpcMembers;
 import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.read.Reads;
 import dev.store.server.core.records.Records;
+import dev.store.server.core.records.TrustedClock;
 import dev.store.server.core.snapshot.SnapshotStreams;
 import dev.store.server.settings.ServerSettings;
 import java.time.Duration;
@@ -31,6 +32,7 @@ import java.time.Duration;
  * @param snapshots streams snapshots of the whole state
  * @param statusReporter adds process-level information to status responses
  * @param threads the thread pools and the timer
+ * @param clock the ages of records, for jobs that delete by age
  */
 public record ServerContext(
         ServerSettings settings,
@@ -44,7 +46,8 @@ public record ServerContext(
         GrpcMembers members,
         SnapshotStreams snapshots,
         NodeStatusReporter statusReporter,
-        NodeThreads threads) {
+        NodeThreads threads,
+        TrustedClock clock) {
     /**
      * Runs a periodic job on the timer thread, but only while this member is the leader and is ready. The job must not block.
      * Leadership can be lost during a run, so the job's writes need their own preconditions.

@@ -106,7 +106,8 @@ final class ScratchNode implements AutoCloseable {
                         List::of,
                         () -> 0,
                         null),
-                threads);
+                threads,
+                real.clock());
     }
 
     Channel channel() {

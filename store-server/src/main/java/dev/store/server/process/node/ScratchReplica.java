@@ -174,11 +174,6 @@ final class ScratchReplica implements Replica, WatchSource, AppliedListener {
     }
 
     @Override
-    public long independentTimeMs() {
-        return 0;
-    }
-
-    @Override
     public CompletableFuture<Void> awaitPhysicalCompaction(long revision) {
         return keyspace.awaitPhysicalCompaction(revision);
     }

@@ -59,10 +59,10 @@ public final class AccessModule implements ServerModule {
                         AccessGrpc.getRevokeTokenMethod().getFullMethodName(),
                         RevokeTokenRequest.newBuilder().setName(token).build(),
                         revision);
-        ExpiredCredentials expired =
-                new ExpiredCredentials(context.accounts(), context.replica(), ExpiredCredentials.KEPT_TOKENS, audit);
+        ExpiredCredentials expired = new ExpiredCredentials(
+                context.accounts(), context.replica(), context.clock(), ExpiredCredentials.KEPT_TOKENS, audit);
         context.threads().every(ExpiredCredentials.INTERVAL, "credential expiry", () -> {
-            var _ = expired.run(System.currentTimeMillis(), System.nanoTime());
+            var _ = expired.run(System.currentTimeMillis());
         });
     }
 }

@@ -116,7 +116,7 @@ public final class ConfigModule implements ServerModule {
         autoAbort = new AutoAbort(context);
         subscriptions.onRejection(autoAbort::rejected);
         RetentionClock clock = serverContext.threads().retentionClock();
-        retention = new RetentionJob(serverContext.replica(), clock::nanoTime, clock::millis);
+        retention = new RetentionJob(serverContext.replica(), clock::nanoTime, serverContext.clock());
         serverContext.threads().every(serverContext.settings().history().checkInterval(), "retention", retention::tick);
         serve(serverContext, ports, context, manager);
     }
@@ -136,8 +136,7 @@ public final class ConfigModule implements ServerModule {
                 new DraftFormats(
                         validator,
                         new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PRODUCTION_CONFIG)),
-                new VersionExpiry(
-                        view, serverContext.reads(), serverContext.threads().retentionClock()::millis),
+                new VersionExpiry(view, serverContext.reads(), serverContext.clock()),
                 serverContext.authorizer(),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PRODUCTION_CONFIG),
                 new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.IMPORT),

@@ -11,7 +11,6 @@ import dev.store.server.testing.OneNode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -24,6 +23,7 @@ class ExpiredCredentialsTest extends OneNode {
     private final ReadPool pool = new ReadPool(2, 4_096);
     private final long nowMs = System.currentTimeMillis();
     private final List<String> audited = new ArrayList<>();
+    private volatile long observedMs;
     private Accounts accounts;
     private ExpiredCredentials expired;
 
@@ -33,7 +33,8 @@ class ExpiredCredentialsTest extends OneNode {
         Reads reads = new Reads(replica, pool, TIMEOUT);
         accounts =
                 new Accounts(replica, reads, new Records(replica, reads, new RecordFeed(List.of(), e -> {}), TIMEOUT));
-        expired = new ExpiredCredentials(accounts, replica, 2, (name, revision) -> audited.add(name));
+        expired = new ExpiredCredentials(
+                accounts, replica, (timestampMs, revision) -> observedMs, 2, (name, revision) -> audited.add(name));
     }
 
     @AfterEach
@@ -70,14 +71,15 @@ class ExpiredCredentialsTest extends OneNode {
 
         assertThat(accounts.read(AccountView::tokens).join())
                 .map(StoredAccount::name)
-                .containsExactly("forever", "job118", "job119", "job120");
-        assertThat(audited).hasSize(117).contains("job1", "job117");
+                .containsExactly("forever", "job119", "job120");
+        assertThat(audited).hasSize(118).contains("job1", "job118");
     }
 
     /** Runs the job now and after a time. The wall clock is years ahead, which must not matter. */
     private void pass(long millis) {
         long wrongMs = nowMs + 1_000 * DAY_MS;
-        expired.run(wrongMs, 0).join();
-        expired.run(wrongMs, TimeUnit.MILLISECONDS.toNanos(millis)).join();
+        expired.run(wrongMs).join();
+        observedMs = millis;
+        expired.run(wrongMs).join();
     }
 }

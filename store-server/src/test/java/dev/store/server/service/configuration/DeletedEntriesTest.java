@@ -36,6 +36,7 @@ import dev.store.api.v1.QuotasGrpc;
 import dev.store.api.v1.SetQuotaRequest;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.server.core.quota.Namespaces;
+import dev.store.server.core.records.TrustedClock;
 import dev.store.server.service.configuration.retention.RetentionJob;
 import dev.store.server.service.configuration.retention.RetentionSweep;
 import dev.store.server.testing.OneNode;
@@ -218,15 +219,18 @@ class DeletedEntriesTest extends OneNode {
     }
 
     @Test
-    void aWallClockThatJumpsAheadDeletesNothing() {
+    void aWallClockThatJumpsAheadDeletesNothing(@TempDir Path empty) {
         publishAndDelete(ENTRY);
         AtomicLong nanos = new AtomicLong();
-        RetentionJob job = new RetentionJob(node.server().replica(), nanos::get, () -> Long.MAX_VALUE);
+        TrustedClock clock =
+                new TrustedClock(empty.resolve(TrustedClock.FILE), nanos::get, () -> Long.MAX_VALUE, node::revision);
+        RetentionJob job = new RetentionJob(node.server().replica(), nanos::get, clock);
         try {
             job.tick();
             TestCluster.await("the sweep", job::isIdle);
             assertThat(listWithDeleted()).containsExactly("a");
 
+            clock.observe();
             nanos.set(Duration.ofDays(31).toNanos());
             job.tick();
             TestCluster.await("the sweep", job::isIdle);
@@ -353,9 +357,8 @@ class DeletedEntriesTest extends OneNode {
     }
 
     private void sweepAfterDays(int days) {
-        RetentionSweep.run(
-                node.server().replica(),
-                System.currentTimeMillis() + Duration.ofDays(days).toMillis());
+        long laterMs = System.currentTimeMillis() + Duration.ofDays(days).toMillis();
+        RetentionSweep.run(node.server().replica(), (timestampMs, revision) -> laterMs - timestampMs);
     }
 
     private long records() {

@@ -58,9 +58,4 @@ class RecentEventsTest implements History {
     public long compactRevision() {
         return 0;
     }
-
-    @Override
-    public long revisionAt(long wallTimeMs) {
-        throw new UnsupportedOperationException();
-    }
 }

@@ -6,6 +6,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.ConfigPolicyRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.read.Reads;
+import dev.store.server.core.records.RecordAge;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.ConfigView;
@@ -15,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
-import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 
 /**
  * Finds the versions of an entry that exceed the retention age. A version's age counts from when it was replaced, so a
@@ -29,39 +30,41 @@ public final class VersionExpiry {
 
     private final ConfigView view;
     private final Reads reads;
-    private final LongSupplier clock;
+    private final RecordAge ages;
 
-    public VersionExpiry(ConfigView view, Reads reads, LongSupplier clock) {
+    public VersionExpiry(ConfigView view, Reads reads, RecordAge ages) {
         this.view = view;
         this.reads = reads;
-        this.clock = clock;
+        this.ages = ages;
     }
 
     /** Returns the oldest version to keep, for each entry whose retention has a maximum age. */
     CompletableFuture<Map<EntryName, Long>> oldestToKeep(List<EntryName> names) {
-        Map<EntryName, Long> oldest = new HashMap<>();
+        Map<EntryName, Long> maxAges = new HashMap<>();
         for (EntryName name : names) {
             ConfigPolicyRecord policy = view.policy(name);
             if (policy != null && policy.getMaxAgeMs() > 0) {
-                oldest.put(name, clock.getAsLong() - policy.getMaxAgeMs());
+                maxAges.put(name, policy.getMaxAgeMs());
             }
         }
-        if (oldest.isEmpty()) {
+        if (maxAges.isEmpty()) {
             return CompletableFuture.completedFuture(Map.of());
         }
         return reads.large(LOCAL, keyspace -> {
             ConfigKeyspaceReader stored = new ConfigKeyspaceReader(keyspace);
             Map<EntryName, Long> young = new HashMap<>();
-            oldest.forEach((name, notBefore) ->
-                    stored.find(name).ifPresent(record -> young.put(name, currentAt(stored, name, record, notBefore))));
+            maxAges.forEach((name, maxAgeMs) -> stored.find(name)
+                    .ifPresent(record -> young.put(name, firstYoung(stored, name, record, ages, maxAgeMs))));
             return young;
         });
     }
 
-    /** The version that was the newest at a time, or an older one if very many precede it. */
-    public static long currentAt(ConfigKeyspaceReader stored, EntryName name, ConfigRecord record, long atMs) {
+    /** The version that was the newest {@code maxAgeMs} ago, or an older one if very many precede it. */
+    public static long firstYoung(
+            ConfigKeyspaceReader stored, EntryName name, ConfigRecord record, RecordAge ages, long maxAgeMs) {
         long kept = Math.max(1, record.getFirstKept());
-        CurrentVersionFinder inForce = new CurrentVersionFinder(name, atMs, kept);
+        CurrentVersionFinder inForce = new CurrentVersionFinder(
+                name, row -> ages.ageMs(row.modifiedAtMs(), row.modRevision()) > maxAgeMs, kept);
         stored.versions(name, kept, record.getLastVersion(), inForce);
         return inForce.version;
     }
@@ -69,13 +72,13 @@ public final class VersionExpiry {
     /** Scans versions in order to find the one that was current at a given time. */
     private static final class CurrentVersionFinder implements BiPredicate<Long, KeyRecord> {
         private final EntryName name;
-        private final long atMs;
+        private final Predicate<KeyRecord> isOld;
         private long version;
         private int scanned;
 
-        CurrentVersionFinder(EntryName name, long atMs, long first) {
+        CurrentVersionFinder(EntryName name, Predicate<KeyRecord> isOld, long first) {
             this.name = name;
-            this.atMs = atMs;
+            this.isOld = isOld;
             this.version = first;
         }
 
@@ -83,7 +86,7 @@ public final class VersionExpiry {
         public boolean test(Long number, KeyRecord row) {
             boolean gray = EntryVersion.read(name, number, row).entry().getGray();
             // A promotion rewrites the row, so the modification time is when the version replaced its predecessor.
-            if (!gray && row.modifiedAtMs() < atMs) {
+            if (!gray && isOld.test(row)) {
                 version = number;
             }
             return ++scanned < MAX_SCANNED && (gray || version == number);

@@ -10,6 +10,7 @@ import dev.store.raft.v1.ConfigPolicyRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.DeletedConfigRecord;
 import dev.store.server.core.records.ConfigHeads;
+import dev.store.server.core.records.RecordAge;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.VersionFloors;
 import dev.store.server.core.regions.RegionView;
@@ -45,17 +46,17 @@ final class EntryRetention {
     private final DeletedBudget budget;
     private final Set<EntryName> purged = new HashSet<>();
     private final List<EntryName> evicted = new ArrayList<>();
-    private final long nowMs;
+    private final RecordAge ages;
     private long records;
 
-    EntryRetention(KeyspaceView view, String namespace, DeletedBudget budget, long nowMs) {
+    EntryRetention(KeyspaceView view, String namespace, DeletedBudget budget, RecordAge ages) {
         this.view = view;
         this.stored = new ConfigKeyspaceReader(view);
         this.rules = new StoredRules(view, namespace);
         this.floors = VersionFloors.of(view, namespace);
         this.command = RecordCommand.by(DeletedEntries.JOB.in(namespace));
         this.budget = budget;
-        this.nowMs = nowMs;
+        this.ages = ages;
     }
 
     boolean isFull() {
@@ -100,7 +101,7 @@ final class EntryRetention {
     }
 
     private boolean isExpired(StoredHead head, DeletedConfigRecord archived, @Nullable ConfigPolicyRecord policy) {
-        long ageMs = nowMs - head.row().createdAtMs();
+        long ageMs = ages.ageMs(head.row().createdAtMs(), head.row().createRevision());
         if (policy != null && policy.getMaxAgeMs() > 0) {
             return ageMs > policy.getMaxAgeMs();
         }
@@ -130,7 +131,7 @@ final class EntryRetention {
         int versions = policy.getMaxVersions() == 0 ? Limits.CONFIG_VERSIONS_DEFAULT : policy.getMaxVersions();
         long first = VersionNumbers.of(record).before(record.getLastVersion(), versions - 1);
         if (policy.getMaxAgeMs() > 0 && record.getFirstKept() < inUse) {
-            first = Math.max(first, VersionExpiry.currentAt(stored, head.name(), record, nowMs - policy.getMaxAgeMs()));
+            first = Math.max(first, VersionExpiry.firstYoung(stored, head.name(), record, ages, policy.getMaxAgeMs()));
         }
         return Math.min(first, inUse);
     }

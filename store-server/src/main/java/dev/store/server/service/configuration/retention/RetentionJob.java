@@ -3,7 +3,7 @@ package dev.store.server.service.configuration.retention;
 import dev.store.api.error.StoreException;
 import dev.store.raft.NamedThreads;
 import dev.store.raft.Replica;
-import dev.store.server.core.records.TrustedClock;
+import dev.store.server.core.records.RecordAge;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -13,7 +13,7 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a {@link RetentionSweep} periodically on the leader. It trusts the wall clock only as far as {@link TrustedClock} confirms it. */
+/** Runs a {@link RetentionSweep} periodically on the leader. */
 public final class RetentionJob {
     private static final Logger LOG = LoggerFactory.getLogger(RetentionJob.class);
 
@@ -24,30 +24,27 @@ public final class RetentionJob {
 
     private final Replica replica;
     private final LongSupplier nanoTime;
-    private final LongSupplier wallTimeMs;
+    private final RecordAge ages;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(new NamedThreads("store-retention"));
 
     // Used only by the timer thread.
-    private final TrustedClock clock;
     private CompletableFuture<Void> running = CompletableFuture.completedFuture(null);
 
     private volatile long dueNanos;
 
-    public RetentionJob(Replica replica, LongSupplier nanoTime, LongSupplier wallTimeMs) {
+    public RetentionJob(Replica replica, LongSupplier nanoTime, RecordAge ages) {
         this.replica = replica;
         this.nanoTime = nanoTime;
-        this.wallTimeMs = wallTimeMs;
-        this.clock = new TrustedClock(replica);
+        this.ages = ages;
         this.dueNanos = nanoTime.getAsLong();
     }
 
-    /** Starts a sweep if one is due. Followers track the time too, because they may become the leader. */
+    /** Starts a sweep if one is due. */
     public void tick() {
         try {
             long nanos = nanoTime.getAsLong();
-            long nowMs = Math.min(wallTimeMs.getAsLong(), clock.advance(nanos));
             if (replica.isLeader() && isIdle() && nanos - dueNanos >= 0) {
-                running = CompletableFuture.runAsync(() -> sweep(nowMs, nanos), thread);
+                running = CompletableFuture.runAsync(() -> sweep(nanos), thread);
             }
         } catch (StoreException e) {
             LOG.debug("retention check skipped: {}", e.getMessage());
@@ -59,9 +56,9 @@ public final class RetentionJob {
         return running.isDone();
     }
 
-    private void sweep(long nowMs, long startNanos) {
+    private void sweep(long startNanos) {
         try {
-            RetentionSweep.run(replica, nowMs);
+            RetentionSweep.run(replica, ages);
         } catch (StoreException e) {
             LOG.info("the retention of configuration was interrupted, and will be repeated: {}", e.getMessage());
         } catch (RuntimeException e) {

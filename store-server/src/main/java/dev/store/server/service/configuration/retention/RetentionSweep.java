@@ -10,6 +10,7 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.v1.Command;
 import dev.store.server.core.grpc.UnaryResponses;
 import dev.store.server.core.quota.Namespaces;
+import dev.store.server.core.records.RecordAge;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.VersionFloors;
 import dev.store.server.service.configuration.request.EntryName;
@@ -37,17 +38,17 @@ public final class RetentionSweep {
     private static final int NAMESPACES_PER_READ = 100;
 
     private final Replica replica;
-    private final long nowMs;
+    private final RecordAge ages;
 
-    private RetentionSweep(Replica replica, long nowMs) {
+    private RetentionSweep(Replica replica, RecordAge ages) {
         this.replica = replica;
-        this.nowMs = nowMs;
+        this.ages = ages;
     }
 
-    /** Deletes what has expired at a time, in ms since 1970. It does nothing below feature level 11. */
-    public static void run(Replica replica, long nowMs) {
+    /** Deletes what has expired. It does nothing below feature level 11. */
+    public static void run(Replica replica, RecordAge ages) {
         if (replica.featureLevel() >= FeatureLevel.CLEANUP) {
-            new RetentionSweep(replica, nowMs).sweepAll();
+            new RetentionSweep(replica, ages).sweepAll();
         }
     }
 
@@ -100,7 +101,7 @@ public final class RetentionSweep {
     }
 
     private Batch plan(KeyspaceView view, EntryName after, DeletedBudget budget) {
-        EntryRetention retention = new EntryRetention(view, after.namespace(), budget, nowMs);
+        EntryRetention retention = new EntryRetention(view, after.namespace(), budget, ages);
         EntryName[] last = {after};
         new ConfigKeyspaceReader(view).entries(after.namespace(), "", after, true, head -> {
             last[0] = head.name();
@@ -113,7 +114,7 @@ public final class RetentionSweep {
     /** The steps that remove the last record of an empty namespace. Each requires the success of the previous one. */
     private List<Command> mergeFloors(KeyspaceView view, String namespace) {
         boolean old = view.get(Scope.records(namespace).key(VersionFloors.KEY), 0)
-                .filter(row -> nowMs - row.modifiedAtMs() > EMPTY_NAMESPACE.toMillis())
+                .filter(row -> ages.ageMs(row.modifiedAtMs(), row.modRevision()) > EMPTY_NAMESPACE.toMillis())
                 .isPresent();
         if (!old || !Namespaces.isEmpty(view, namespace)) {
             return List.of();

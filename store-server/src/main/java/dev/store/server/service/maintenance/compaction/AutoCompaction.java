@@ -23,11 +23,7 @@ import org.slf4j.LoggerFactory;
  * Compacts the MVCC history as configured. Only the leader proposes a compaction, through the log, so all members
  * compact at the same revision.
  *
- * <p>Compaction is irreversible, so a wall clock that runs ahead must not make the history look older than it is. The
- * wall clock is therefore trusted only as far as {@link TrustedClock} confirms it.
- *
- * <p>A clock that was once ahead leaves revisions with timestamps in the future. These must not block compaction until
- * real time catches up, so a revision also counts as old if {@link RevisionTimeline} saw it long enough ago.
+ * <p>Compaction is irreversible, so the age of a revision comes from {@link TrustedClock}, and not from its timestamp.
  */
 public final class AutoCompaction {
     private static final Logger LOG = LoggerFactory.getLogger(AutoCompaction.class);
@@ -39,10 +35,8 @@ public final class AutoCompaction {
             new KeyRange(ByteString.EMPTY, ByteString.copyFrom(new byte[] {(byte) 0xff}));
 
     private final Replica replica;
-    private final LongSupplier nanoTime;
     private final LongSupplier wallTimeMs;
     private final RetentionPlan plan;
-    private final RevisionTimeline timeline;
     private final TrustedClock trustedClock;
     private volatile long proposed;
     /** Whether a future timestamp has been logged. Used only by the job's thread. */
@@ -51,16 +45,14 @@ public final class AutoCompaction {
     /**
      * Creates the job; {@link #run} executes it.
      *
-     * @param nanoTime the monotonic clock
      * @param wallTimeMs the wall clock, in milliseconds since the epoch
      */
-    public AutoCompaction(Replica replica, HistorySettings settings, LongSupplier nanoTime, LongSupplier wallTimeMs) {
+    public AutoCompaction(
+            Replica replica, HistorySettings settings, TrustedClock trustedClock, LongSupplier wallTimeMs) {
         this.replica = replica;
-        this.nanoTime = nanoTime;
         this.wallTimeMs = wallTimeMs;
         this.plan = new RetentionPlan(settings.keepTime(), settings.keepRevisions());
-        this.timeline = new RevisionTimeline(settings.keepTime());
-        this.trustedClock = new TrustedClock(replica);
+        this.trustedClock = trustedClock;
     }
 
     /** Runs one check. One thread calls it at the configured interval. */
@@ -69,16 +61,13 @@ public final class AutoCompaction {
         boolean leads = info.role() == MemberRole.MEMBER_ROLE_LEADER;
         long target;
         try {
-            // Followers track time too, because this member may become the leader.
             History history = replica.history();
-            long nanos = nanoTime.getAsLong();
-            long seenOld = timeline.observe(history.currentRevision(), nanos);
-            long creditedMs = trustedClock.advance(nanos);
+            trustedClock.observe();
             warnIfAhead(info, newestMs(history));
             if (!leads) {
                 return;
             }
-            target = plan.target(history, Math.min(wallTimeMs.getAsLong(), creditedMs), seenOld);
+            target = plan.target(history, trustedClock::revisionOlderThan);
         } catch (StoreException e) {
             LOG.debug("compaction check skipped: member={} reason=\"{}\"", info.name(), e.getMessage());
             return;

@@ -16,6 +16,7 @@ import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.DeleteNamespaceRequest;
 import dev.store.api.v1.NamespacesGrpc;
 import dev.store.api.v1.ReviewChange;
+import dev.store.server.core.records.RecordAge;
 import dev.store.server.service.configuration.retention.RetentionSweep;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
@@ -51,7 +52,7 @@ class CleanupApprovalTest extends OneReviewNode {
                         .setGroup("pay")
                         .setRetention(ConfigRetention.newBuilder().setMaxVersions(1))
                         .build());
-        RetentionSweep.run(node().server().replica(), System.currentTimeMillis());
+        RetentionSweep.run(node().server().replica(), (timestampMs, revision) -> 0);
         assertThat(history()).hasSize(1);
 
         refused(ErrorCode.VERSION_CONFLICT, () -> review("bob").approve(decision(before)));
@@ -80,7 +81,7 @@ class CleanupApprovalTest extends OneReviewNode {
         long id = request("alice", ENTRY, "early");
         publishAndDelete();
 
-        long later = System.currentTimeMillis() + Duration.ofDays(31).toMillis();
+        RecordAge later = (timestampMs, revision) -> Duration.ofDays(31).toMillis();
         // The first sweep may only archive the entry.
         RetentionSweep.run(node().server().replica(), later);
         RetentionSweep.run(node().server().replica(), later);

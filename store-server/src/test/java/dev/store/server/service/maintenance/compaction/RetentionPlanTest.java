@@ -33,22 +33,8 @@ class RetentionPlanTest {
     void nothingIsCompactedWithoutLimits() {
         keyspace.putAt(START);
 
-        assertThat(new RetentionPlan(Duration.ZERO, 0).target(keyspace.history(), START + 100 * HOUR, 0))
+        assertThat(new RetentionPlan(Duration.ZERO, 0).target(keyspace.history(), age -> 1))
                 .isZero();
-    }
-
-    @Test
-    void historyIsCompactedAfterTheRetentionPeriod() {
-        RetentionPlan plan = new RetentionPlan(Duration.ofHours(1), 0);
-        long first = keyspace.putAt(START);
-        long second = keyspace.putAt(START + HOUR / 2);
-
-        assertThat(plan.target(keyspace.history(), START + HOUR - 1, 0)).isZero();
-        assertThat(plan.target(keyspace.history(), START + HOUR, 0)).isEqualTo(first);
-        assertThat(plan.target(keyspace.history(), START + HOUR + HOUR / 2 - 1, 0))
-                .isEqualTo(first);
-        assertThat(plan.target(keyspace.history(), START + HOUR + HOUR / 2, 0)).isEqualTo(second);
-        assertThat(plan.target(keyspace.history(), START + 9 * HOUR, 0)).isEqualTo(second);
     }
 
     @Test
@@ -58,10 +44,10 @@ class RetentionPlanTest {
         long second = keyspace.putAt(START);
         keyspace.putAt(START + 2 * HOUR);
 
-        assertThat(plan.target(keyspace.history(), START + HOUR, 0)).isEqualTo(second);
+        assertThat(plan.target(keyspace.history(), age -> second)).isEqualTo(second);
         keyspace.compact(second);
 
-        assertThat(plan.target(keyspace.history(), START + HOUR, 0)).isZero();
+        assertThat(plan.target(keyspace.history(), age -> second)).isZero();
     }
 
     @Test
@@ -72,9 +58,9 @@ class RetentionPlanTest {
             last = keyspace.putAt(START);
         }
 
-        assertThat(plan.target(keyspace.history(), START, 0)).isZero();
+        assertThat(plan.target(keyspace.history(), age -> 0)).isZero();
         keyspace.putAt(START);
-        assertThat(plan.target(keyspace.history(), START, 0)).isEqualTo(1);
+        assertThat(plan.target(keyspace.history(), age -> 0)).isEqualTo(1);
     }
 
     @Test
@@ -85,7 +71,7 @@ class RetentionPlanTest {
             last = keyspace.putAt(last < 50 ? START : START + HOUR);
         }
 
-        assertThat(plan.target(keyspace.history(), START + HOUR - 1, 0)).isEqualTo(50);
-        assertThat(plan.target(keyspace.history(), START + 2 * HOUR, 0)).isEqualTo(150);
+        assertThat(plan.target(keyspace.history(), age -> 49)).isEqualTo(50);
+        assertThat(plan.target(keyspace.history(), age -> 150)).isEqualTo(150);
     }
 }
