@@ -29,6 +29,7 @@ import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.OperationId;
 import dev.store.server.testing.TestCluster;
+import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -282,7 +283,9 @@ class ConfigServiceTest extends OneConfigNode {
         for (int i = 1; i <= 3; i++) {
             publish(node, text(entry("a"), "v" + i));
             publish(node, text(entry("b"), "v" + i));
-            long made = get(node, entry("b")).getPublishedAtMs();
+            // The age counts from when the node's clock has observed the revision.
+            node.advanceClock(Duration.ZERO);
+            long made = System.currentTimeMillis();
             TestCluster.await("the version is old", () -> System.currentTimeMillis() > made + 5);
         }
 
