@@ -64,7 +64,7 @@ const test = base.extend({
 });
 
 test.beforeAll(() => call("access/set-access-mode", { mode: "ACCESS_MODE_OFF" }));
-test.afterAll(() => call("access/set-access-mode", { mode: "ACCESS_MODE_ENFORCE" }));
+test.afterAll(() => call("access/set-access-mode", { mode: "ACCESS_MODE_ENFORCE", keep_unchecked_routes: true }));
 test.beforeEach(() => put("default", KEY, "private"));
 
 test("a page of another site or port cannot read, change or frame an open cluster, but can link to it", async ({

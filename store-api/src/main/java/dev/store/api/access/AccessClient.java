@@ -125,7 +125,8 @@ public final class AccessClient {
 
     /**
      * Sets the enforcement mode, and returns the revision at which it takes effect. Fails with LAST_ADMINISTRATOR if no
-     * administrator would be able to change the mode back.
+     * administrator would be able to change the mode back, and with SCHEMA_VIOLATED if enforcing would leave a traffic policy or
+     * gateway in use that its publisher could not publish then.
      */
     public CompletableFuture<Long> mode(Mode mode) {
         return calls.once(

@@ -13,6 +13,7 @@ import dev.store.cli.print.Json;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The {@code store access mode} command: show or set the access-control mode. */
@@ -51,6 +52,12 @@ final class AccessModeCommand extends CallCommand {
     @Nullable
     ModeName wanted;
 
+    @Option(
+            names = "--keep-unchecked-routes",
+            description =
+                    "Enforce although traffic policies or gateways send traffic to services without consent. They keep routing.")
+    boolean keepUncheckedRoutes;
+
     AccessModeCommand(Context context) {
         super(context);
     }
@@ -58,8 +65,10 @@ final class AccessModeCommand extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         if (wanted != null) {
-            SetAccessModeRequest request =
-                    SetAccessModeRequest.newBuilder().setMode(wanted.mode).build();
+            SetAccessModeRequest request = SetAccessModeRequest.newBuilder()
+                    .setMode(wanted.mode)
+                    .setKeepUncheckedRoutes(keepUncheckedRoutes)
+                    .build();
             return printConfirmation(
                     "mode: " + wanted,
                     client.unary(AccessMethods.setMode(), request).getHeader());

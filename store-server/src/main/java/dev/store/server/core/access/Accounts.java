@@ -26,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the records of users, roles, tokens and logins. Each node has one instance. */
@@ -48,6 +49,7 @@ public final class Accounts {
     private final SharedLogins sharedLogins;
     private final LoginRenewal renewal;
     private final FeatureLevelCheck newActions;
+    private volatile Supplier<CompletableFuture<?>> enforcementCheck = () -> CompletableFuture.completedFuture(null);
 
     public Accounts(Replica replica, Reads reads, Records records) {
         this.replica = replica;
@@ -57,6 +59,16 @@ public final class Accounts {
         this.logins = new Logins(this, replica);
         this.sharedLogins = new SharedLogins(logins, replica, System::currentTimeMillis);
         this.renewal = new LoginRenewal(this, replica, System::currentTimeMillis);
+    }
+
+    /** Sets the check of {@link #requireEnforceable}. Call it before the node serves requests. */
+    public void checkBeforeEnforcing(Supplier<CompletableFuture<?>> check) {
+        enforcementCheck = check;
+    }
+
+    /** Fails if data that was stored without access control would get around it, once it is enforced. */
+    public CompletableFuture<?> requireEnforceable() {
+        return enforcementCheck.get();
     }
 
     /** Checks passwords. */

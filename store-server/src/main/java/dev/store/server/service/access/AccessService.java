@@ -197,7 +197,11 @@ final class AccessService implements BindableService {
             throw AccountValidation.invalid("mode", String.valueOf(request.getModeValue()), "OFF, OBSERVE or ENFORCE");
         }
         authorizer.exposure().requireAllowed(request.getMode());
-        return accounts.change(caller, new ModeChange(request.getMode()))
+        CompletableFuture<?> checked =
+                request.getMode() == AccessMode.ACCESS_MODE_ENFORCE && !request.getKeepUncheckedRoutes()
+                        ? accounts.requireEnforceable()
+                        : CompletableFuture.completedFuture(null);
+        return checked.thenCompose(passed -> accounts.change(caller, new ModeChange(request.getMode())))
                 .thenApply(changed -> SetAccessModeResponse.newBuilder()
                         .setHeader(headers.at(changed.revision()))
                         .build());

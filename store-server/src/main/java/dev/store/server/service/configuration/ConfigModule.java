@@ -152,6 +152,7 @@ public final class ConfigModule implements ServerModule {
         ResponseHeaders headers = serverContext.headers();
         Records records = serverContext.records();
         StoredContentCheck stored = new StoredContentCheck(context, rules);
+        serverContext.accounts().checkBeforeEnforcing(stored::requireEnforceable);
         serverContext
                 .statusReporter()
                 .reportDataProblems(

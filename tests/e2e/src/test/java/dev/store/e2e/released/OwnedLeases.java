@@ -40,7 +40,7 @@ final class OwnedLeases {
         String owner = recorded.get("owner").getAsString();
         String administrator = createToken(store, "admin", "administrator");
 
-        store.succeed("access mode enforce --token " + administrator);
+        store.succeed("access mode enforce --keep-unchecked-routes --token " + administrator);
         LEASES.forEach(id -> store.succeed("lease grant 8000h --id " + id + " --token " + owner));
         store.succeed("put owner/held x --lease " + LEASES.get(1) + " --token " + owner);
         HttpResponse<String> created = session(node, "create", owner);

@@ -101,7 +101,8 @@ class ReleasedIT {
         assertThat(store.succeed("whoami --context ci")).startsWith("token:ci");
         store.succeed("login root --password-stdin < password.txt");
         store.succeed("context use default");
-        store.succeed("access mode enforce");
+        // The recorded gateway was published without a credential.
+        store.succeed("access mode enforce --keep-unchecked-routes");
 
         store.succeed("put shop/cart 1 --context ci");
         assertThat(store.run("get greeting --context ci").exitCode()).isEqualTo(DENIED);

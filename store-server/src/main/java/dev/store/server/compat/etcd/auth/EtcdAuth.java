@@ -122,10 +122,13 @@ public final class EtcdAuth implements BindableService {
             }
             new ModeChange(AccessMode.ACCESS_MODE_ENFORCE).accept(draft);
         };
-        return change(
-                caller,
-                plan,
-                header -> AuthEnableResponse.newBuilder().setHeader(header).build());
+        return accounts.requireEnforceable()
+                .thenCompose(passed -> change(
+                        caller,
+                        plan,
+                        header -> AuthEnableResponse.newBuilder()
+                                .setHeader(header)
+                                .build()));
     }
 
     private CompletableFuture<AuthDisableResponse> disable(Caller caller, AuthDisableRequest request) {

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.publish;
 
+import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessMode;
@@ -26,6 +27,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoredContentCheck {
     private static final int MAX_LISTED = 100;
+    private static final int MAX_QUOTED = 5;
 
     /** A member must report its status also while it cannot read. It then reports the previous list. */
     private static final long TIMEOUT_MILLIS = 1_000;
@@ -101,6 +104,40 @@ public final class StoredContentCheck {
                         .allMatch(version -> permissions.allows(ConfigPermissions.readPermission(version.name)));
     }
 
+    /**
+     * Fails if access control is not enforced yet, and would refuse a version in use. Routes are authorized only when they are published,
+     * so such a version would keep sending traffic to another team's service. Stopping its routes instead would cause an outage.
+     */
+    public CompletableFuture<?> requireEnforceable() {
+        return context.records()
+                .fresh(ReadOptions.getDefaultInstance())
+                .thenCompose(revision -> {
+                    AccessTable access = context.authorizer().table();
+                    List<Version> versions = versionsInUse();
+                    return access.mode() == AccessMode.ACCESS_MODE_ENFORCE || versions.isEmpty()
+                            ? CompletableFuture.completedFuture(List.<Refusal>of())
+                            : checkAll(new Inputs(versions, access.with(AccessMode.ACCESS_MODE_ENFORCE)));
+                })
+                .thenAccept(refused -> {
+                    if (!refused.isEmpty()) {
+                        throw notEnforceable(refused);
+                    }
+                });
+    }
+
+    private static StoreException notEnforceable(List<Refusal> refused) {
+        return new StoreException(
+                ErrorCode.SCHEMA_VIOLATED,
+                "access control was not enforced, because traffic policies or gateways that it would refuse would keep routing ("
+                        + refused.size()
+                        + " in all). Add the consents, publish them again as a user with the permission, or delete them. To keep"
+                        + " their routes, run \"store access mode enforce --keep-unchecked-routes\". "
+                        + refused.stream()
+                                .limit(MAX_QUOTED)
+                                .map(refusal -> refusal.subject + refusal.reason)
+                                .collect(Collectors.joining("; ")));
+    }
+
     private static List<String> shortened(List<String> all) {
         String rest = (all.size() - MAX_LISTED) + " more policies or gateways would be refused now";
         return all.size() <= MAX_LISTED
@@ -115,7 +152,12 @@ public final class StoredContentCheck {
         }
         if (result.isDone() && (result.isCompletedExceptionally() || !now.equals(checked))) {
             checked = now;
-            result = CompletableFuture.completedFuture(now).thenCompose(this::checkAll);
+            result = CompletableFuture.completedFuture(now)
+                    .thenCompose(this::checkAll)
+                    .thenApply(found -> {
+                        latest = found;
+                        return found;
+                    });
         }
         return result;
     }
@@ -142,13 +184,12 @@ public final class StoredContentCheck {
     private CompletableFuture<List<Refusal>> checkAll(Inputs inputs) {
         return context.records().reads().compute(Caller.job("policies"), LOCAL, view -> {
             ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
-            latest = inputs.versions.stream()
+            return inputs.versions.stream()
                     .flatMap(version -> stored
                             .findVersion(version.name, version.number)
                             .flatMap(entry -> check(version.name, entry, inputs.access))
                             .stream())
                     .toList();
-            return latest;
         });
     }
 
