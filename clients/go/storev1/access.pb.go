@@ -1927,10 +1927,12 @@ func (x *AccessStatusResponse) GetTokens() int32 {
 }
 
 type SetAccessModeRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Mode          AccessMode             `protobuf:"varint,1,opt,name=mode,proto3,enum=store.v1.AccessMode" json:"mode,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Mode  AccessMode             `protobuf:"varint,1,opt,name=mode,proto3,enum=store.v1.AccessMode" json:"mode,omitempty"`
+	// Enforces access control although stored routes lack the consent of their targets. They keep routing.
+	KeepUncheckedRoutes bool `protobuf:"varint,2,opt,name=keep_unchecked_routes,json=keepUncheckedRoutes,proto3" json:"keep_unchecked_routes,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *SetAccessModeRequest) Reset() {
@@ -1968,6 +1970,13 @@ func (x *SetAccessModeRequest) GetMode() AccessMode {
 		return x.Mode
 	}
 	return AccessMode_ACCESS_MODE_OFF
+}
+
+func (x *SetAccessModeRequest) GetKeepUncheckedRoutes() bool {
+	if x != nil {
+		return x.KeepUncheckedRoutes
+	}
+	return false
 }
 
 type SetAccessModeResponse struct {
@@ -3429,9 +3438,10 @@ const file_store_v1_access_proto_rawDesc = "" +
 	"\arefused\x18\x03 \x01(\x03R\arefused\x12\x10\n" +
 	"\x03tls\x18\x04 \x01(\tR\x03tls\x12\x14\n" +
 	"\x05users\x18\x05 \x01(\x05R\x05users\x12\x16\n" +
-	"\x06tokens\x18\x06 \x01(\x05R\x06tokens\"@\n" +
+	"\x06tokens\x18\x06 \x01(\x05R\x06tokens\"t\n" +
 	"\x14SetAccessModeRequest\x12(\n" +
-	"\x04mode\x18\x01 \x01(\x0e2\x14.store.v1.AccessModeR\x04mode\"I\n" +
+	"\x04mode\x18\x01 \x01(\x0e2\x14.store.v1.AccessModeR\x04mode\x122\n" +
+	"\x15keep_unchecked_routes\x18\x02 \x01(\bR\x13keepUncheckedRoutes\"I\n" +
 	"\x15SetAccessModeResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\"\x12\n" +
 	"\x10ListUsersRequest\"q\n" +

@@ -84,7 +84,8 @@ type AccessClient interface {
 	// Returns the enforcement mode, and the number of requests that were denied or would have been.
 	AccessStatus(ctx context.Context, in *AccessStatusRequest, opts ...grpc.CallOption) (*AccessStatusResponse, error)
 	// Sets the enforcement mode: off, observe or enforce. Fails with FAILED_PRECONDITION/LAST_ADMINISTRATOR if no
-	// administrator would be able to change the mode back.
+	// administrator would be able to change the mode back. A change to enforce fails with FAILED_PRECONDITION/
+	// SCHEMA_VIOLATED while a traffic policy or gateway is in use that its publisher could not publish under that mode.
 	SetAccessMode(ctx context.Context, in *SetAccessModeRequest, opts ...grpc.CallOption) (*SetAccessModeResponse, error)
 	// Lists users with their roles. Never returns secrets.
 	ListUsers(ctx context.Context, in *ListUsersRequest, opts ...grpc.CallOption) (*ListUsersResponse, error)
@@ -357,7 +358,8 @@ type AccessServer interface {
 	// Returns the enforcement mode, and the number of requests that were denied or would have been.
 	AccessStatus(context.Context, *AccessStatusRequest) (*AccessStatusResponse, error)
 	// Sets the enforcement mode: off, observe or enforce. Fails with FAILED_PRECONDITION/LAST_ADMINISTRATOR if no
-	// administrator would be able to change the mode back.
+	// administrator would be able to change the mode back. A change to enforce fails with FAILED_PRECONDITION/
+	// SCHEMA_VIOLATED while a traffic policy or gateway is in use that its publisher could not publish under that mode.
 	SetAccessMode(context.Context, *SetAccessModeRequest) (*SetAccessModeResponse, error)
 	// Lists users with their roles. Never returns secrets.
 	ListUsers(context.Context, *ListUsersRequest) (*ListUsersResponse, error)

@@ -912,15 +912,19 @@ class SetAccessModeRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     MODE_FIELD_NUMBER: _builtins.int
+    KEEP_UNCHECKED_ROUTES_FIELD_NUMBER: _builtins.int
     mode: Global___AccessMode.ValueType
+    keep_unchecked_routes: _builtins.bool
+    """Enforces access control although stored routes lack the consent of their targets. They keep routing."""
     def __init__(
         self,
         *,
         mode: Global___AccessMode.ValueType = ...,
+        keep_unchecked_routes: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["mode", b"mode"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["keep_unchecked_routes", b"keep_unchecked_routes", "mode", b"mode"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -229,7 +229,8 @@ class AccessServicer:
 
     def SetAccessMode(self, request, context):
         """Sets the enforcement mode: off, observe or enforce. Fails with FAILED_PRECONDITION/LAST_ADMINISTRATOR if no
-        administrator would be able to change the mode back.
+        administrator would be able to change the mode back. A change to enforce fails with FAILED_PRECONDITION/
+        SCHEMA_VIOLATED while a traffic policy or gateway is in use that its publisher could not publish under that mode.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -75,7 +75,8 @@ class AccessStub:
     """Returns the enforcement mode, and the number of requests that were denied or would have been."""
     SetAccessMode: _grpc.UnaryUnaryMultiCallable[_access_pb2.SetAccessModeRequest, _access_pb2.SetAccessModeResponse]
     """Sets the enforcement mode: off, observe or enforce. Fails with FAILED_PRECONDITION/LAST_ADMINISTRATOR if no
-    administrator would be able to change the mode back.
+    administrator would be able to change the mode back. A change to enforce fails with FAILED_PRECONDITION/
+    SCHEMA_VIOLATED while a traffic policy or gateway is in use that its publisher could not publish under that mode.
     """
     ListUsers: _grpc.UnaryUnaryMultiCallable[_access_pb2.ListUsersRequest, _access_pb2.ListUsersResponse]
     """Lists users with their roles. Never returns secrets."""
@@ -135,7 +136,8 @@ class AccessAsyncStub(AccessStub):
     """Returns the enforcement mode, and the number of requests that were denied or would have been."""
     SetAccessMode: _aio.UnaryUnaryMultiCallable[_access_pb2.SetAccessModeRequest, _access_pb2.SetAccessModeResponse]  # type: ignore[assignment]
     """Sets the enforcement mode: off, observe or enforce. Fails with FAILED_PRECONDITION/LAST_ADMINISTRATOR if no
-    administrator would be able to change the mode back.
+    administrator would be able to change the mode back. A change to enforce fails with FAILED_PRECONDITION/
+    SCHEMA_VIOLATED while a traffic policy or gateway is in use that its publisher could not publish under that mode.
     """
     ListUsers: _aio.UnaryUnaryMultiCallable[_access_pb2.ListUsersRequest, _access_pb2.ListUsersResponse]  # type: ignore[assignment]
     """Lists users with their roles. Never returns secrets."""
@@ -264,7 +266,8 @@ class AccessServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_access_pb2.SetAccessModeResponse, _abc.Awaitable[_access_pb2.SetAccessModeResponse]]:
         """Sets the enforcement mode: off, observe or enforce. Fails with FAILED_PRECONDITION/LAST_ADMINISTRATOR if no
-        administrator would be able to change the mode back.
+        administrator would be able to change the mode back. A change to enforce fails with FAILED_PRECONDITION/
+        SCHEMA_VIOLATED while a traffic policy or gateway is in use that its publisher could not publish under that mode.
         """
 
     @_abc_1.abstractmethod
