@@ -66,12 +66,42 @@ func TestInvalidSettings(t *testing.T) {
 			store.WithToken("hunter2 hunter2"), store.WithToken("@" + f.file("")), store.WithToken("@" + f.TempDir()),
 			store.WithCA(f.file("hunter2")), store.WithCertificate("", "key"), store.WithCertificate("cert", "-----BEGIN hunter2"),
 			store.WithNamespace("Upper"), store.WithTimeout(0), store.WithEndpoints("host:0"), store.WithEndpoints(""),
+			store.WithNamespace(""),
 		} {
 			err := errOf(store.New(option))
 			f.is(err, store.ErrInvalidArgument)
 			f.equal(strings.Contains(err.Error(), "hunter2"), false)
 		}
 	})
+}
+
+func TestTokenLeavesLoopbackOnlyWithTLS(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		// Not a loopback address, but it leads to this machine.
+		remote := store.WithEndpoints(strings.Replace(f.proxy().address, "127.0.0.1", "0.0.0.0", 1))
+		err := errOf(store.New(remote, store.WithCA("")))
+		f.is(err, store.ErrInvalidArgument)
+		f.equal(strings.Contains(err.Error(), "WithInsecurePlaintext"), true)
+		must(f.client(remote, store.WithCA(""), store.WithInsecurePlaintext()).Put(f.ctx, "a", nil))
+	})
+}
+
+func TestVariablesNeverSelectAnUnsafeDefault(t *testing.T) {
+	refused := func(t *testing.T, want string, options ...store.Option) {
+		if err := errOf(store.New(options...)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
+	for _, variable := range []string{"STORE_NAMESPACE", "STORE_CA", "STORE_CERT", "STORE_SERVER_NAME", "STORE_TOKEN"} {
+		t.Run(variable, func(t *testing.T) {
+			t.Setenv(variable, "")
+			refused(t, variable+" is set but empty")
+		})
+	}
+	t.Setenv("STORE_CA", "") // This restores the variable afterwards.
+	os.Unsetenv("STORE_CA")
+	refused(t, "could read the token", store.WithEndpoints(os.Getenv("STORE_ENDPOINTS"),
+		strings.Replace(os.Getenv("STORE_ENDPOINTS"), "127.0.0.1", "0.0.0.0", 1)))
 }
 
 func TestStreamsOutlastTokenOnlyIfItIsInFile(t *testing.T) {

@@ -22,7 +22,8 @@ const (
 	day              = 24 * time.Hour
 )
 
-// Option is a setting of [New]. Except for the endpoints, an empty string selects the default, whatever the variable says.
+// Option is a setting of [New]. An empty string turns a credential or a TLS setting off, whatever the variable says. Empty
+// endpoints and an empty namespace are errors, and so is a variable that is set but empty.
 type Option func(*settings)
 
 // WithServiceCache keeps the last list and traffic policy of each service in a directory, so that [Client.SubscribeService] and
@@ -66,6 +67,10 @@ func WithTokenFunc(token TokenFunc) Option { return func(s *settings) { s.tokenF
 func WithTLSConfig(config *tls.Config) Option {
 	return func(s *settings) { s.tlsConfig = config.Clone() }
 }
+
+// WithInsecurePlaintext lets the token cross the network without TLS, where others can read it. By default, the client
+// sends it without TLS only to localhost and loopback addresses. It overrides STORE_INSECURE_PLAINTEXT.
+func WithInsecurePlaintext() Option { return override("STORE_INSECURE_PLAINTEXT", "true") }
 
 // WithDialOptions adds options to each gRPC connection, such as interceptors, a stats handler or a dialer. Set
 // credentials only with the other options: the client must know them to renew connections and to repeat writes safely.
@@ -123,12 +128,16 @@ func loadSettings(options []Option) (s *settings, err error) {
 		option(s)
 	}
 	s.log = cmp.Or(s.log, slog.Default())
-	s.namespace = cmp.Or(s.get("STORE_NAMESPACE"), "default")
+	if err := s.refuseEmptyVariables(); err != nil {
+		return nil, err
+	}
+	if s.namespace = s.get("STORE_NAMESPACE"); !s.overridden("STORE_NAMESPACE") {
+		s.namespace = cmp.Or(s.namespace, "default")
+	}
 	if len(s.namespace) > 63 || !namespacePattern.MatchString(s.namespace) {
 		return nil, invalid("STORE_NAMESPACE", s.namespace, "1 to 63 characters of a-z, 0-9 and '-'")
 	}
-	_, given := s.overrides["STORE_ENDPOINTS"]
-	if _, set := os.LookupEnv("STORE_ENDPOINTS"); !set && !given { // An empty list is a mistake.
+	if _, set := os.LookupEnv("STORE_ENDPOINTS"); !set && !s.overridden("STORE_ENDPOINTS") { // An empty list is a mistake.
 		s.overrides["STORE_ENDPOINTS"] = defaultEndpoints
 	}
 	if s.endpoints, err = parseEndpoints(s.get("STORE_ENDPOINTS")); err != nil {
@@ -143,8 +152,62 @@ func loadSettings(options []Option) (s *settings, err error) {
 	if s.tls, err = newTLSSource(s); err != nil {
 		return nil, err
 	}
-	s.token, err = newTokenSource(s)
-	return s, err
+	if s.token, err = newTokenSource(s); err != nil {
+		return nil, err
+	}
+	return s, s.refusePlaintext()
+}
+
+func (s *settings) overridden(variable string) bool {
+	_, ok := s.overrides[variable]
+	return ok
+}
+
+// refuseEmptyVariables keeps NAME=$UNSET from selecting another namespace or identity, or from turning TLS off.
+func (s *settings) refuseEmptyVariables() error {
+	used := []string{"STORE_NAMESPACE"}
+	if s.tlsConfig == nil {
+		used = append(used, "STORE_CA", "STORE_CERT", "STORE_SERVER_NAME")
+	}
+	if s.tokenFunc == nil {
+		used = append(used, "STORE_TOKEN")
+	}
+	for _, variable := range used {
+		if _, set := os.LookupEnv(variable); set && !s.overridden(variable) && s.get(variable) == "" {
+			return errorf(ErrInvalidArgument, "%s is set but empty; give it a value, or unset it", variable)
+		}
+	}
+	return nil
+}
+
+// refusePlaintext keeps the token off the network. A member that requires TLS can refuse a connection only after the
+// first request has been sent.
+func (s *settings) refusePlaintext() error {
+	switch value := strings.ToLower(s.get("STORE_INSECURE_PLAINTEXT")); value {
+	case "true", "1":
+		return nil
+	case "false", "0", "":
+	default:
+		return invalid("STORE_INSECURE_PLAINTEXT", value, "true or false")
+	}
+	remote := slices.IndexFunc(s.endpoints, func(endpoint string) bool { return !isLoopback(endpoint) })
+	if remote < 0 || s.tls.current() != nil {
+		return nil
+	}
+	harm := "without TLS, others could read the token"
+	if s.overridden("STORE_CA") {
+		harm = "WithCA is empty, which turns TLS off"
+	} else if s.tokenFunc == nil && s.get("STORE_TOKEN") == "" {
+		return nil
+	}
+	return errorf(ErrInvalidArgument, "%s: %s; set STORE_CA, or accept that risk with WithInsecurePlaintext (STORE_INSECURE_PLAINTEXT=true)",
+		s.endpoints[remote], harm)
+}
+
+// isLoopback resolves no name, because its addresses can change.
+func isLoopback(endpoint string) bool {
+	address, err := netip.ParseAddrPort(endpoint)
+	return strings.HasPrefix(endpoint, "localhost:") || err == nil && address.Addr().IsLoopback()
 }
 
 // checkDialOptions refuses transport credentials, which the client's own would silently replace. gRPC accepts options

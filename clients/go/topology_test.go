@@ -69,7 +69,7 @@ func (r *relay) freeze(later int32) {
 }
 
 func (f *fixture) clientAt(address string, timeout time.Duration, options ...store.Option) *store.Client {
-	return f.client(append(options, store.WithEndpoints(address), store.WithCA(""), store.WithTimeout(timeout))...)
+	return f.client(append(options, store.WithEndpoints(address), store.WithCA(""), store.WithInsecurePlaintext(), store.WithTimeout(timeout))...)
 }
 
 // application has one resource of each kind.

@@ -179,6 +179,9 @@
             <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
             <skipXmlReport>true</skipXmlReport>
             <skipHtmlReport>true</skipHtmlReport>
+            <excludes>
+              <exclude>dev.store.spring.StoreProperties#StoreProperties(java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.lang.String,java.time.Duration,java.lang.String,java.lang.String)</exclude>
+            </excludes>
           </parameter>
         </configuration>
       </plugin>

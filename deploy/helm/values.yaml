@@ -23,6 +23,8 @@ externalStore:
   endpoints: []
   # Whether to use TLS, with the key ca.crt of the Secret tls.secretName.
   tls: true
+  # true sends the token without TLS, although others on the network can read it.
+  insecurePlaintext: false
   # A Secret whose key "token" is a Store token. Default: the pod's service-account token, if serviceAccountTokens.enabled.
   tokenSecretName: ""
 

@@ -42,7 +42,8 @@ def fails(code, match=None, unknown=False):
 @contextmanager
 def python(*arguments, **environment):
     command = [sys.executable, *map(str, arguments)]
-    with subprocess.Popen(command, env={**os.environ, **environment}, start_new_session=True) as process:
+    variables = {name: value for name, value in {**os.environ, **environment}.items() if value is not None}
+    with subprocess.Popen(command, env=variables, start_new_session=True) as process:
         try:
             yield process
         finally:

@@ -158,6 +158,29 @@ def test_streams_continue_when_the_token_file_is_replaced(admin, tmp_path, histo
         eventually(lambda: config.current)
 
 
+def test_a_token_leaves_loopback_only_with_tls(proxy, monkeypatch):
+    remote = proxy.endpoint.replace("127.0.0.1", "0.0.0.0")  # Not a loopback address, but it leads to this machine.
+    with pytest.raises(ValueError, match="turns TLS off"):
+        Client(remote, ca="", token="")
+    monkeypatch.delenv("STORE_CA")
+    with pytest.raises(ValueError, match="could read the token"):
+        Client([proxy.endpoint, remote])
+    with Client(remote, insecure_plaintext=True) as client:
+        assert client.get("k") is None
+    monkeypatch.setenv("STORE_INSECURE_PLAINTEXT", "true")
+    Client(remote).close()
+
+
+def test_an_empty_value_selects_no_default(node, monkeypatch):
+    with pytest.raises(ValueError, match="namespace"):
+        Client(namespace="")
+    for variable in ("STORE_NAMESPACE", "STORE_CA", "STORE_CERT", "STORE_SERVER_NAME", "STORE_TOKEN"):
+        with monkeypatch.context() as patch:
+            patch.setenv(variable, "")
+            with pytest.raises(ValueError, match=f"{variable} is set but empty"):
+                Client()
+
+
 def test_a_rotated_ca_is_trusted(node, tmp_path):
     ca = tmp_path / "ca"
     ca.write_text("-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")

@@ -74,7 +74,7 @@ for call in (client.lock, client.delete):
     hung = []
     proxy.fault = lambda method: (hung.append(method) or "hang") if method == "Delete" else None
     admin.client.lock("l", ttl=LONG)
-    with python("-c", PRELUDE + script, STORE_ENDPOINTS=proxy.endpoint, STORE_CA="") as process:
+    with python("-c", PRELUDE + script, STORE_ENDPOINTS=proxy.endpoint, STORE_CA=None) as process:
         eventually(admin.waiters)
         process.send_signal(signal.SIGINT)
         eventually(lambda: hung and not admin.waiters())

@@ -128,6 +128,7 @@ securityContext:
 {{- define "store.connection" -}}
 {{- $external := ternary (.Values.externalStore | default dict) dict (empty (include "store.hasMembers" .)) -}}
 tls: {{ dig "tls" true $external }}
+insecurePlaintext: {{ dig "insecurePlaintext" false $external }}
 tokenSecretName: {{ dig "tokenSecretName" "" $external | quote }}
 {{- end -}}
 
@@ -140,6 +141,11 @@ tokenSecretName: {{ dig "tokenSecretName" "" $external | quote }}
 {{- end }}
 {{- if or $connection.tokenSecretName .Values.serviceAccountTokens.enabled }}
 - {name: STORE_TOKEN, value: "@/var/run/store/token"}
+{{- if $connection.insecurePlaintext }}
+- {name: STORE_INSECURE_PLAINTEXT, value: "true"}
+{{- else if not $connection.tls }}
+{{- fail "without TLS, others on the network could read the token; set externalStore.tls to true, or accept that risk with externalStore.insecurePlaintext" }}
+{{- end }}
 {{- end }}
 {{- end -}}
 

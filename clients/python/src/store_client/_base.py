@@ -30,13 +30,15 @@ class BaseClient:
         cert: FilePath | None = None,
         key: FilePath | None = None,
         token: str | None = None,
+        insecure_plaintext: bool | None = None,
     ) -> None:
         """Creates a client, which connects at its first call.
 
         An option that is None is read from its STORE_* variable. `timeout` is in seconds, and covers all attempts of a
-        call. `ca` is a PEM file or "system", and turns TLS on. `token` is a token or "@FILE".
+        call. `ca` is a PEM file or "system", and turns TLS on. `token` is a token or "@FILE". Without TLS, the client
+        sends it only to loopback, unless `insecure_plaintext` accepts that others on the network can read it.
         """
-        self._settings = Settings(endpoints, timeout, namespace, ca, server_name, cert, key, token)
+        self._settings = Settings(endpoints, timeout, namespace, ca, server_name, cert, key, token, insecure_plaintext)
         self._namespace = self._settings.namespace
         # A forked child gets a session of its own. These two change only under the process's lock.
         self._sessions: dict[_process.Process, Session] = {}

@@ -1,6 +1,7 @@
 """Validates the client's options, and reads the missing ones from the STORE_* variables."""
 
 import codecs
+import ipaddress
 import os
 import re
 import ssl
@@ -17,6 +18,7 @@ Metadata = tuple[tuple[str, str], ...]
 
 DAY = 86400.0
 _DEFAULT_ENDPOINTS = "127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420"
+_MAY_BE_EMPTY = ("STORE_TIMEOUT", "STORE_KEY", "STORE_INSECURE_PLAINTEXT")
 _MAX_ENDPOINTS = 64
 _USUAL_FILE_BYTES = 16 << 10
 _MAX_FILE_BYTES = 4 << 20
@@ -127,7 +129,33 @@ def _load_tls(ca: str, key: str, cert: str, previous: Tls) -> Tls:
 
 
 def _option(value: FilePath | None, variable: str) -> str:
-    return os.environ.get(variable, "").strip() if value is None else os.fspath(value)
+    if value is not None:
+        return os.fspath(value)
+    text = os.environ.get(variable, "").strip()
+    # NAME=$UNSET must not select another namespace or identity, or turn TLS off.
+    if not text and variable in os.environ and variable not in _MAY_BE_EMPTY:
+        raise ValueError(f"{variable} is set but empty; give it a value, or unset it")
+    return text
+
+
+def _allows_plaintext(option: bool | None) -> bool:
+    if option is not None:
+        if not isinstance(option, bool):
+            raise TypeError(f"insecure_plaintext must be True or False, not {type(option).__name__}")
+        return option
+    text = _option(None, "STORE_INSECURE_PLAINTEXT").lower()
+    if text not in ("true", "1", "false", "0", ""):
+        raise ValueError(f"STORE_INSECURE_PLAINTEXT is {text[:64]!r}; expected true or false")
+    return text in ("true", "1")
+
+
+def _is_loopback(endpoint: str) -> bool:
+    """Resolves no name, because its addresses can change."""
+    host = endpoint.rpartition(":")[0].strip("[]")
+    try:
+        return host.lower() == "localhost" or ipaddress.ip_address(host).is_loopback
+    except ValueError:
+        return False
 
 
 class Token:
@@ -171,13 +199,14 @@ class Settings:
         cert: FilePath | None,
         key: FilePath | None,
         token: str | None,
+        insecure_plaintext: bool | None,
     ) -> None:
         if endpoints is None:
             endpoints = os.environ.get("STORE_ENDPOINTS", _DEFAULT_ENDPOINTS)
         self.endpoints = parse_endpoints(endpoints)
         self.timeout = parse_duration(_option(None, "STORE_TIMEOUT") or "5") if timeout is None else timeout
         check_range("timeout", self.timeout, 0.001, DAY, "seconds")
-        self.namespace = _option(namespace, "STORE_NAMESPACE") or "default"
+        self.namespace = (_option(None, "STORE_NAMESPACE") or "default") if namespace is None else namespace
         if not re.fullmatch("[a-z0-9][a-z0-9-]{0,62}", self.namespace):
             raise ValueError(f"namespace {self.namespace[:100]!r} must be 1 to 63 characters of a-z, 0-9 and '-'")
         if isinstance(token, os.PathLike):
@@ -186,12 +215,22 @@ class Settings:
         self.server_name = _option(server_name, "STORE_SERVER_NAME")
         if not re.fullmatch(r"[\w.:-]{0,253}", self.server_name, re.ASCII):
             raise ValueError(f"server name {self.server_name[:100]!r} must be a host name or an IP address")
+        drops_tls = ca == ""
         ca, cert, key = _option(ca, "STORE_CA"), _option(cert, "STORE_CERT"), _option(key, "STORE_KEY")
         if key and not cert:
             raise ValueError("a private key needs its client certificate; set cert (STORE_CERT)")
         if (cert or self.server_name) and not ca:
             raise ValueError("a client certificate or a server name needs TLS; set ca (STORE_CA)")
         self.tls = bool(ca)
+        # A member that requires TLS can refuse a connection only after the first request is on the network.
+        exposed = not _allows_plaintext(insecure_plaintext) and not self.tls
+        remote = next((endpoint for endpoint in self.endpoints if not _is_loopback(endpoint)), None)
+        if exposed and remote and (drops_tls or self.token.metadata()):
+            harm = "ca is empty, which turns TLS off" if drops_tls else "without TLS, others could read the token"
+            raise ValueError(
+                f"{remote}: {harm}; set ca (STORE_CA), or accept that risk with insecure_plaintext=True"
+                " (STORE_INSECURE_PLAINTEXT=true)"
+            )
         if ca == "system":
             ca = ssl.get_default_verify_paths().cafile or ""  # Without a file, gRPC uses its own list.
         self._paths = [path and os.path.abspath(path) for path in (ca, key or cert, cert)]

@@ -80,7 +80,7 @@ def _start(launcher: str, directory: Path) -> tuple[str, subprocess.Popen[bytes]
 def _becomes_ready(endpoint: str, process: subprocess.Popen[bytes]) -> bool:
     deadline = time.monotonic() + _START_SECONDS
     with store_client.Client(
-        endpoint, timeout=2, namespace="", ca="", server_name="", cert="", key="", token=""
+        endpoint, timeout=2, namespace="default", ca="", server_name="", cert="", key="", token=""
     ) as client:
         while process.poll() is None and time.monotonic() < deadline:
             try:

@@ -77,6 +77,10 @@ final class CommandTree {
         root.setOut(new PrintWriter(context.out(), true, StandardCharsets.UTF_8));
         root.setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8));
         root.setParameterExceptionHandler((e, args) -> UsageError.report(e, args, context));
+        root.setExecutionStrategy(parsed -> {
+            EmptyArguments.refuse(parsed);
+            return new CommandLine.RunLast().execute(parsed);
+        });
         root.setExecutionExceptionHandler((e, line, result) -> {
             throw e;
         });

@@ -40,7 +40,7 @@ final class FastPathParser {
             }
             int equals = arg.startsWith("--") ? arg.indexOf('=') : -1;
             if (equals > 0) {
-                if (!command.value(arg.substring(0, equals), arg.substring(equals + 1))) {
+                if (equals == arg.length() - 1 || !command.value(arg.substring(0, equals), arg.substring(equals + 1))) {
                     return null;
                 }
             } else if (!command.flag(arg)) {

@@ -2,6 +2,7 @@ package dev.store.kubernetes;
 
 import dev.store.api.client.StoreClient;
 import dev.store.api.text.TimeText;
+import dev.store.api.tls.Plaintext;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -68,15 +69,19 @@ final class StoreOptions {
         overrides.put("STORE_TOKEN", value);
     }
 
+    @Option(
+            names = "--insecure-plaintext",
+            description = "Send the token without TLS, although others on the network can read it."
+                    + " Default: $STORE_INSECURE_PLAINTEXT.")
+    void insecurePlaintext(boolean value) {
+        overrides.put(Plaintext.VARIABLE, Boolean.toString(value));
+    }
+
     StoreClient connect(Map<String, String> environment) {
         Map<String, String> variables = new HashMap<>(environment);
         variables.putAll(overrides);
         variables.putIfAbsent("STORE_ENDPOINTS", LOCAL_CLUSTER);
         var builder = StoreClient.builder().environment(variables);
-        String namespace = variables.getOrDefault("STORE_NAMESPACE", "");
-        if (!namespace.isEmpty()) {
-            builder.namespace(namespace);
-        }
         String timeoutText = variables.getOrDefault("STORE_TIMEOUT", "");
         if (!timeoutText.isEmpty()) {
             Duration timeout = TimeText.parse(timeoutText);

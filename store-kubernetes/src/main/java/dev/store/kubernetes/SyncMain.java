@@ -6,6 +6,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParseResult;
 
 /** The entry point of {@code store kubernetes sync}. */
 public final class SyncMain {
@@ -23,8 +25,9 @@ public final class SyncMain {
         // An argument such as `--token @FILE` is not a file of arguments.
         CommandLine parser = new CommandLine(options).setExpandAtFiles(false).setUsageHelpWidth(120);
         try {
-            if (!CommandLine.printHelpIfRequested(
-                    parser.parseArgs(Arrays.copyOfRange(arguments, skipped, arguments.length)))) {
+            ParseResult parsed = parser.parseArgs(Arrays.copyOfRange(arguments, skipped, arguments.length));
+            if (!CommandLine.printHelpIfRequested(parsed)) {
+                refuseEmptyValues(parsed);
                 options.validate();
                 run(options);
             }
@@ -34,6 +37,16 @@ public final class SyncMain {
         } catch (IOException e) {
             System.err.println("error: " + e.getMessage() + "; change --listen");
             System.exit(CommandLine.ExitCode.SOFTWARE);
+        }
+    }
+
+    /** An empty value usually comes from a variable that is not set, and must not select a default such as all namespaces. */
+    static void refuseEmptyValues(ParseResult parsed) {
+        for (OptionSpec option : parsed.matchedOptions()) {
+            if (option.originalStringValues().contains("")) {
+                throw new IllegalArgumentException(
+                        option.longestName() + ": empty (expected: a value; an empty one never selects a default)");
+            }
         }
     }
 

@@ -14,6 +14,23 @@ class SyncOptionsTest {
     }
 
     @Test
+    void anEmptyValueSelectsNoDefault() {
+        var parsed = new CommandLine(new SyncOptions()).parseArgs("--cluster-name=east", "--kube-namespace=");
+        assertThatThrownBy(() -> SyncMain.refuseEmptyValues(parsed)).hasMessageStartingWith("--kube-namespace: empty");
+        assertThatThrownBy(() -> new StoreOptions().connect(Map.of("STORE_NAMESPACE", "")))
+                .hasMessageStartingWith("STORE_NAMESPACE: set but empty");
+    }
+
+    @Test
+    void aTokenNeedsTlsOrTheOverride() {
+        Map<String, String> remote = Map.of("STORE_ENDPOINTS", "0.0.0.0:1", "STORE_TOKEN", "t");
+        assertThatThrownBy(() -> new StoreOptions().connect(remote)).hasMessageContaining("without TLS");
+        CommandLine.populateCommand(new StoreOptions(), "--insecure-plaintext")
+                .connect(remote)
+                .close();
+    }
+
+    @Test
     void errorNamesTheFlag() {
         Map.of(
                         "--resync",

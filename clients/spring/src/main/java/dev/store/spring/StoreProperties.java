@@ -3,6 +3,7 @@ package dev.store.spring;
 import dev.store.api.client.StoreClient;
 import dev.store.api.client.StoreClientBuilder;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
@@ -24,11 +25,12 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param timeout Timeout of a call, including retries.
  * @param zone Zone in which the application runs. It is registered with this zone, and prefers instances in it.
  * @param region Region of the zone.
+ * @param insecurePlaintext Whether to send the password or token without TLS, although others on the network can read it.
  */
 @ConfigurationProperties("store")
 public record StoreProperties(
         @DefaultValue("127.0.0.1:7400") String endpoints,
-        @DefaultValue("") String namespace,
+        @DefaultValue("default") String namespace,
         @Nullable String token,
         @Nullable String username,
         @Nullable String password,
@@ -38,24 +40,32 @@ public record StoreProperties(
         @Nullable String serverName,
         @DefaultValue("5s") Duration timeout,
         @DefaultValue("") String zone,
-        @DefaultValue("") String region) {
+        @DefaultValue("") String region,
+        @DefaultValue("false") boolean insecurePlaintext) {
     /** Creates a client with these properties. It connects on first use. */
     public StoreClient connect() {
-        StoreClientBuilder builder = StoreClient.builder().timeout(timeout);
-        if (!namespace.isEmpty()) {
-            builder.namespace(namespace);
+        if (ca != null && ca.isBlank() && !insecurePlaintext) {
+            throw new IllegalArgumentException(
+                    "store.ca: empty, which would turn TLS off (expected: a file, or not set at"
+                            + " all; store.insecure-plaintext=true accepts an empty value)");
+        }
+        StoreClientBuilder builder =
+                StoreClient.builder().endpoints(endpoints).namespace(namespace).timeout(timeout);
+        if (insecurePlaintext) {
+            builder.insecurePlaintext();
         }
         if (username != null && !username.isEmpty() && text(token).isEmpty()) {
-            builder.login(username, password == null ? "" : password);
+            builder.login(username, text(password));
         }
-        return builder.environment(Map.of(
-                        "STORE_ENDPOINTS", endpoints,
-                        "STORE_TOKEN", text(token),
-                        "STORE_CA", text(ca),
-                        "STORE_CERT", text(cert),
-                        "STORE_KEY", text(key),
-                        "STORE_SERVER_NAME", text(serverName)))
-                .build();
+        // An empty value is the only way to withdraw a property that another property source sets.
+        Map<String, String> variables = new HashMap<>(Map.of(
+                "STORE_TOKEN", text(token),
+                "STORE_CA", text(ca),
+                "STORE_CERT", text(cert),
+                "STORE_KEY", text(key),
+                "STORE_SERVER_NAME", text(serverName)));
+        variables.values().removeIf(String::isBlank);
+        return builder.environment(variables).build();
     }
 
     private static String text(@Nullable String value) {

@@ -1,8 +1,10 @@
 package dev.store.api.client;
 
+import com.google.protobuf.MessageLite;
 import dev.store.api.Internal;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.OpenCaches;
+import dev.store.api.tls.Plaintext;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.OperationId;
 import dev.store.api.v1.ReadOptions;
@@ -110,6 +112,7 @@ public final class Calls {
     /** Sends a read or another idempotent call, which is retried regardless of the outcome of earlier attempts. */
     public <Q, R> CompletableFuture<R> repeatable(
             MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header) {
+        protectCredential(request);
         return call(method, RetryPolicy.READ, operation -> request, header);
     }
 
@@ -129,7 +132,14 @@ public final class Calls {
      */
     public <Q, R> CompletableFuture<R> once(
             MethodDescriptor<Q, R> method, Q request, Function<R, ResponseHeader> header) {
+        protectCredential(request);
         return call(method, RetryPolicy.ONCE, operation -> request, header);
+    }
+
+    private <Q> void protectCredential(Q request) {
+        if (request instanceof MessageLite message && Plaintext.hasCredential(message)) {
+            scope.context.endpoints().requireConfidential();
+        }
     }
 
     private <Q, R> CompletableFuture<R> call(

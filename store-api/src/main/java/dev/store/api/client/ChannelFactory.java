@@ -1,9 +1,12 @@
 package dev.store.api.client;
 
+import dev.store.api.text.HostPort;
+import dev.store.api.tls.Plaintext;
 import dev.store.api.tls.TlsFiles;
 import io.grpc.ChannelCredentials;
 import io.grpc.ClientInterceptor;
 import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.TlsChannelCredentials;
@@ -25,6 +28,7 @@ final class ChannelFactory {
     private final ColdStart coldStart;
     private final @Nullable String serverName;
     private final @Nullable ClientInterceptor authInterceptor;
+    private final boolean insecurePlaintext;
     private final Timer timer = new Timer();
     private final Hangs hangs = new Hangs();
 
@@ -33,7 +37,7 @@ final class ChannelFactory {
     }
 
     ChannelFactory(ChannelCredentials credentials, long pingSeconds, ColdStart coldStart) {
-        this(credentials, null, pingSeconds, coldStart, null, null);
+        this(credentials, null, pingSeconds, coldStart, null, null, false);
     }
 
     /**
@@ -43,6 +47,7 @@ final class ChannelFactory {
      * @param files the TLS files, whose current version each new connection uses
      * @param serverName the name to expect in the members' certificates; null for the host that is dialed
      * @param authInterceptor adds credentials to each call; null for anonymous calls
+     * @param insecurePlaintext whether passwords and tokens may cross the network without TLS
      */
     ChannelFactory(
             ChannelCredentials credentials,
@@ -50,13 +55,32 @@ final class ChannelFactory {
             long pingSeconds,
             ColdStart coldStart,
             @Nullable String serverName,
-            @Nullable ClientInterceptor authInterceptor) {
+            @Nullable ClientInterceptor authInterceptor,
+            boolean insecurePlaintext) {
         this.credentials = credentials;
         this.files = files;
         this.pingSeconds = pingSeconds;
         this.coldStart = coldStart;
         this.serverName = serverName;
         this.authInterceptor = authInterceptor;
+        this.insecurePlaintext = insecurePlaintext;
+    }
+
+    /** Refuses an address that this client's token or login must not be sent to. */
+    void requireUsable(String address) {
+        if (authInterceptor != null) {
+            requireConfidential(address);
+        }
+    }
+
+    /** Refuses an address on the way to which others could read a password or token. */
+    void requireConfidential(String address) {
+        if (credentials instanceof InsecureChannelCredentials
+                && !insecurePlaintext
+                && !Plaintext.isLoopback(HostPort.parse(address, null).host())) {
+            throw new IllegalArgumentException(Plaintext.refusal(
+                    address, "the CA (STORE_CA)", "insecurePlaintext (" + Plaintext.VARIABLE + "=true)"));
+        }
     }
 
     /** The client's timer. */

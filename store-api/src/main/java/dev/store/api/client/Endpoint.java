@@ -62,6 +62,7 @@ final class Endpoint {
     }
 
     Endpoint(String address, ChannelFactory channelFactory, Outage<Endpoint> outage, IntSupplier listSize) {
+        channelFactory.requireUsable(address);
         this.address = address;
         this.channelFactory = channelFactory;
         this.outage = outage;

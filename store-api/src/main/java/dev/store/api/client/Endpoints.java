@@ -45,6 +45,11 @@ final class Endpoints {
         this.preferred = list.size() == 1 ? list.get(0) : ranked().get(0);
     }
 
+    /** Refuses if others could read a password or token on the way to any member. */
+    void requireConfidential() {
+        all.forEach(member -> channelFactory.requireConfidential(member.address()));
+    }
+
     /** The members in this client's order of preference. */
     List<Endpoint> ranked() {
         return shuffled

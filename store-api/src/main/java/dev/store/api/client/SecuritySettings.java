@@ -1,6 +1,8 @@
 package dev.store.api.client;
 
 import dev.store.api.text.TokenText;
+import dev.store.api.text.VariableText;
+import dev.store.api.tls.Plaintext;
 import dev.store.api.tls.TlsFiles;
 import io.grpc.ChannelCredentials;
 import io.grpc.InsecureChannelCredentials;
@@ -15,6 +17,7 @@ final class SecuritySettings {
     private static final String SYSTEM = "system";
 
     private boolean tls;
+    private boolean insecurePlaintext;
     private @Nullable Path caFile;
     private @Nullable Path certificate;
     private @Nullable Path key;
@@ -25,6 +28,10 @@ final class SecuritySettings {
 
     void tls() {
         tls = true;
+    }
+
+    void insecurePlaintext() {
+        insecurePlaintext = true;
     }
 
     void caFile(Path file) {
@@ -63,30 +70,31 @@ final class SecuritySettings {
 
     /** Applies environment variables; see {@link StoreClientBuilder#environment}. */
     void environment(Map<String, String> variables) {
-        String ca = variables.getOrDefault("STORE_CA", "");
-        if (ca.equals(SYSTEM)) {
+        String ca = VariableText.get(variables, "STORE_CA");
+        if (SYSTEM.equals(ca)) {
             tls();
-        } else if (!ca.isEmpty()) {
+        } else if (ca != null) {
             caFile(Path.of(ca));
         }
-        String chain = variables.getOrDefault("STORE_CERT", "");
+        String chain = VariableText.get(variables, "STORE_CERT");
         String secret = variables.getOrDefault("STORE_KEY", "");
-        if (!chain.isEmpty()) {
+        if (chain != null) {
             certificate(Path.of(chain), secret.isEmpty() ? null : Path.of(secret));
         } else if (!secret.isEmpty()) {
             throw new IllegalArgumentException("STORE_KEY: " + secret + " (expected: STORE_CERT too)");
         }
-        String name = variables.getOrDefault("STORE_SERVER_NAME", "");
-        if (!name.isEmpty()) {
+        String name = VariableText.get(variables, "STORE_SERVER_NAME");
+        if (name != null) {
             tls();
             serverName(name);
         }
-        String token = variables.getOrDefault("STORE_TOKEN", "");
-        if (token.startsWith("@")) {
+        String token = VariableText.get(variables, "STORE_TOKEN");
+        if (token != null && token.startsWith("@")) {
             tokenFile(Path.of(token.substring(1)));
-        } else if (!token.isEmpty()) {
+        } else if (token != null) {
             token(token);
         }
+        insecurePlaintext |= Plaintext.isAllowed(Plaintext.VARIABLE, variables.get(Plaintext.VARIABLE));
     }
 
     /** Creates the client's channel factory. */
@@ -97,7 +105,8 @@ final class SecuritySettings {
                 pingSeconds,
                 ColdStart.OF_PROCESS,
                 serverName,
-                tokenSource == null ? null : new AuthInterceptor(tokenSource));
+                tokenSource == null ? null : new AuthInterceptor(tokenSource),
+                insecurePlaintext);
     }
 
     private ChannelCredentials credentials() {

@@ -1,6 +1,7 @@
 package dev.store.api.client;
 
 import dev.store.api.Limits;
+import dev.store.api.text.VariableText;
 import dev.store.api.v1.ConfigInstance;
 import io.grpc.ChannelCredentials;
 import java.nio.file.Path;
@@ -22,6 +23,7 @@ public final class StoreClientBuilder {
     private @Nullable Executor callbacks;
     private boolean shuffled = true;
     private boolean failFast;
+    private boolean namespaceChosen;
     private @Nullable TraceContext trace;
     private @Nullable ConfigInstance caller;
 
@@ -49,6 +51,7 @@ public final class StoreClientBuilder {
     /** Namespace of the keys; "default" if not set. */
     public StoreClientBuilder namespace(String namespace) {
         settings = settings.withNamespace(StoreClient.checkedNamespace(namespace));
+        namespaceChosen = true;
         return this;
     }
 
@@ -158,7 +161,16 @@ public final class StoreClientBuilder {
         return this;
     }
 
-    /** Authenticates with a bearer token. Without TLS, an eavesdropper can steal the token. */
+    /**
+     * Lets passwords and tokens cross the network without TLS, where others can read them. By default, the client sends them
+     * without TLS only to {@code localhost} and loopback addresses.
+     */
+    public StoreClientBuilder insecurePlaintext() {
+        security.insecurePlaintext();
+        return this;
+    }
+
+    /** Authenticates with a bearer token. */
     public StoreClientBuilder token(String token) {
         security.token(Objects.requireNonNull(token, "token"));
         return this;
@@ -172,7 +184,6 @@ public final class StoreClientBuilder {
 
     /**
      * Authenticates with a password. The client logs in before the first call, and again before its token expires.
-     * Without TLS, an eavesdropper can steal the password.
      */
     public StoreClientBuilder login(String user, String password) {
         security.login(Objects.requireNonNull(user, "user"), Objects.requireNonNull(password, "password"));
@@ -180,17 +191,22 @@ public final class StoreClientBuilder {
     }
 
     /**
-     * Applies the same environment variables as the command line: {@code STORE_ENDPOINTS}; for TLS {@code STORE_CA} (a
-     * file, or {@code system} for the JVM's default trust store), {@code STORE_CERT}, {@code STORE_KEY} and
-     * {@code STORE_SERVER_NAME}; {@code STORE_TOKEN} (a token, or {@code @FILE}). Missing and empty variables are
-     * ignored.
+     * Applies the same environment variables as the command line: {@code STORE_ENDPOINTS}; {@code STORE_NAMESPACE}, unless
+     * {@link #namespace} sets one; for TLS {@code STORE_CA} (a file, or {@code system} for the JVM's default trust store),
+     * {@code STORE_CERT}, {@code STORE_KEY} and {@code STORE_SERVER_NAME}; {@code STORE_TOKEN} (a token, or {@code @FILE});
+     * {@code STORE_INSECURE_PLAINTEXT}.
      *
      * @param variables such as {@link System#getenv()}
+     * @throws IllegalArgumentException if a variable is set but empty
      */
     public StoreClientBuilder environment(Map<String, String> variables) {
-        String list = variables.getOrDefault("STORE_ENDPOINTS", "");
-        if (!list.isEmpty()) {
+        String list = VariableText.get(variables, "STORE_ENDPOINTS");
+        if (list != null) {
             endpoints(list);
+        }
+        String namespace = namespaceChosen ? null : VariableText.get(variables, "STORE_NAMESPACE");
+        if (namespace != null) {
+            settings = settings.withNamespace(StoreClient.checkedNamespace(namespace));
         }
         security.environment(variables);
         return this;
@@ -199,7 +215,8 @@ public final class StoreClientBuilder {
     /**
      * Creates the client, without connecting yet.
      *
-     * @throws IllegalArgumentException if no endpoints were given, or the TLS files cannot be used
+     * @throws IllegalArgumentException if no endpoints were given, if the TLS files cannot be used, or if a password or token
+     *     would cross the network without TLS
      */
     public StoreClient build() {
         if (endpoints.isEmpty()) {

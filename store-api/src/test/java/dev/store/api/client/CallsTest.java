@@ -28,7 +28,7 @@ class CallsTest {
     @Test
     void aWriteThatRacesWithTheCancellationIsDropped() {
         ChannelFactory channels = new ChannelFactory(
-                InsecureChannelCredentials.create(), null, 10, new ColdStart(), null, new Recorder());
+                InsecureChannelCredentials.create(), null, 10, new ColdStart(), null, new Recorder(), false);
         ClientContext context = new ClientContext(new Endpoints(List.of("127.0.0.1:1"), channels, false), false, null);
         try (StoreClient client = new StoreClient(new CallScope(context, CallSettings.DEFAULT))) {
             Calls.Stream<WatchRequest> stream = client.calls().stream(WatchGrpc.getWatchMethod(), ignoring());
@@ -60,7 +60,7 @@ class CallsTest {
     @Test
     void aStreamThatTriesMembersInTurnAlsoReachesAFullOne() {
         ChannelFactory channels = new ChannelFactory(
-                InsecureChannelCredentials.create(), null, 10, new ColdStart(), null, new Recorder());
+                InsecureChannelCredentials.create(), null, 10, new ColdStart(), null, new Recorder(), false);
         Endpoints endpoints = new Endpoints(List.of("127.0.0.1:1", "127.0.0.1:2"), channels, false);
         Endpoint full = endpoints.all().get(1);
         List<String> tried = new ArrayList<>();

@@ -1,6 +1,7 @@
 package dev.store.cli.access;
 
 import dev.store.api.error.StoreException;
+import dev.store.api.tls.Plaintext;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.LoginRequest;
 import dev.store.api.v1.LoginResponse;
@@ -92,6 +93,8 @@ public final class LoginCommand extends CallCommand {
 
     @Override
     protected int run(BlockingClient client) throws IOException {
+        // Before the user types a password.
+        client.requireConfidential();
         ContextsFile file = ContextsFile.of(context.environment());
         if (provider != null) {
             return loginInBrowser(file, provider);
@@ -141,9 +144,7 @@ public final class LoginCommand extends CallCommand {
     private void warnIfNoPermissions(String token) {
         Credentials anonymous = cluster.config(context.environment()).anonymous();
         try (BlockingClient client = new BlockingClient(
-                cluster.endpoints(context.environment()),
-                new Credentials(anonymous.tls(), anonymous.serverName(), token),
-                cluster.timeoutMillis())) {
+                cluster.endpoints(context.environment()), anonymous.withToken(token, null), cluster.timeoutMillis())) {
             WhoAmIResponse me = client.unary(AccessMethods.whoAmI(), WhoAmIRequest.getDefaultInstance());
             if (me.getMode() == AccessMode.ACCESS_MODE_ENFORCE && me.getGrantsCount() == 0) {
                 context.err()
@@ -197,7 +198,8 @@ public final class LoginCommand extends CallCommand {
                 .with(ClusterContext.CA, ConnectionConfig.absolute(variables.getOrDefault("STORE_CA", "")))
                 .with(ClusterContext.CERT, ConnectionConfig.absolute(variables.getOrDefault("STORE_CERT", "")))
                 .with(ClusterContext.KEY, ConnectionConfig.absolute(variables.getOrDefault("STORE_KEY", "")))
-                .with(ClusterContext.SERVER_NAME, variables.getOrDefault("STORE_SERVER_NAME", ""));
+                .with(ClusterContext.SERVER_NAME, variables.getOrDefault("STORE_SERVER_NAME", ""))
+                .with(ClusterContext.INSECURE_PLAINTEXT, variables.getOrDefault(Plaintext.VARIABLE, ""));
     }
 
     private int print(String userName, Saved saved, long expiresAtMs, boolean renewed) throws IOException {

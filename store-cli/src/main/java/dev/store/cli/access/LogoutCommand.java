@@ -36,6 +36,8 @@ public final class LogoutCommand extends CallCommand {
             context.err().println("store: not logged in");
             return ExitCode.NO;
         }
+        // A refusal must not delete the only copy of a token that is still valid.
+        client.requireConfidential();
         try {
             revoke(client, SavedLogin.of(file, saved));
         } catch (StoreException e) {

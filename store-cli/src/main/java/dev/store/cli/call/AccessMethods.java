@@ -47,7 +47,9 @@ import dev.store.api.v1.WhoAmIResponse;
 
 /** The gRPC method descriptors of the Access service. See {@link Methods}. */
 public final class AccessMethods {
-    private static final String LOGIN = "/store.v1.Access/Login";
+    static final String SERVICE = "/store.v1.Access/";
+
+    private static final String LOGIN = SERVICE + "Login";
 
     private AccessMethods() {}
 
@@ -141,11 +143,11 @@ public final class AccessMethods {
     }
 
     private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> read(String name, Parser<R> responses) {
-        return new Method<>("/store.v1.Access/" + name, responses, Method.Effect.READ);
+        return new Method<>(SERVICE + name, responses, Method.Effect.READ);
     }
 
     /** These writes carry no operation id, so they are not idempotent. */
     private static <Q extends MessageLite, R extends MessageLite> Method<Q, R> write(String name, Parser<R> responses) {
-        return new Method<>("/store.v1.Access/" + name, responses, Method.Effect.WRITE);
+        return new Method<>(SERVICE + name, responses, Method.Effect.WRITE);
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.MessageLite;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.SecretEncoding;
+import dev.store.api.tls.Plaintext;
 import dev.store.api.tls.TlsFiles;
 import java.io.IOException;
 import java.util.List;
@@ -60,6 +61,13 @@ public final class BlockingClient implements AutoCloseable {
         return ++skipped < endpoints.size();
     }
 
+    /** Refuses if others could read a password or token on the way to any member. */
+    public void requireConfidential() {
+        for (Endpoint member : endpoints) {
+            credentials.requireConfidential(member);
+        }
+    }
+
     /** Makes a unary call. */
     public <Q extends MessageLite, R extends MessageLite> R unary(Method<Q, R> method, Q request) {
         return attempt(method, new Attempts<>(method, SecretEncoding.encodeDrafts(request)));
@@ -99,6 +107,11 @@ public final class BlockingClient implements AutoCloseable {
     }
 
     private <Q extends MessageLite, R extends MessageLite> R attempt(Method<Q, R> method, Attempts<Q, R> attempts) {
+        // Only the methods of Access have credentials in their messages. The others need not load those classes.
+        if (credentials.hasToken()
+                || (method.path().startsWith(AccessMethods.SERVICE) && Plaintext.hasCredential(attempts.request))) {
+            requireConfidential();
+        }
         // Before the deadline starts: on a busy machine, a new JVM needs seconds to initialize TLS or to renew a login.
         var _ = renewCredentials(method);
         Deadline deadline = new Deadline(timeoutMillis);

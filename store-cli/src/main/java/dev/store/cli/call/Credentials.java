@@ -1,5 +1,8 @@
 package dev.store.cli.call;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.tls.Plaintext;
 import dev.store.api.tls.TlsFiles;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -12,18 +15,38 @@ import org.jspecify.annotations.Nullable;
  * @param serverName the name to expect in the members' certificates; null for the endpoint's host
  * @param token the bearer token; null if there is none
  * @param renewedToken supplies the token instead, if it changes while a command runs; may block
+ * @param insecurePlaintext whether passwords and tokens may cross the network without TLS
  */
 public record Credentials(
         @Nullable TlsFiles tls,
         @Nullable String serverName,
         @Nullable String token,
-        @Nullable Supplier<String> renewedToken) {
+        @Nullable Supplier<String> renewedToken,
+        boolean insecurePlaintext) {
     /** Plaintext and anonymous. */
     public static final Credentials PLAIN = new Credentials(null, null, null);
 
     /** Creates credentials with a fixed token, or none. */
     public Credentials(@Nullable TlsFiles tls, @Nullable String serverName, @Nullable String token) {
-        this(tls, serverName, token, null);
+        this(tls, serverName, token, null, false);
+    }
+
+    /** Returns the same connection settings with this token. */
+    public Credentials withToken(@Nullable String first, @Nullable Supplier<String> renewed) {
+        return new Credentials(tls, serverName, first, renewed, insecurePlaintext);
+    }
+
+    /** Whether calls carry a token. */
+    public boolean hasToken() {
+        return token != null || renewedToken != null;
+    }
+
+    /** Refuses an address on the way to which others could read a password or token. */
+    public void requireConfidential(Endpoint endpoint) {
+        if (tls == null && !insecurePlaintext && !Plaintext.isLoopback(endpoint.host())) {
+            throw new StoreException(
+                    ErrorCode.INVALID_ARGUMENT, Plaintext.refusal(endpoint, "--ca", "--insecure-plaintext"));
+        }
     }
 
     /** Returns the credentials that a call of the method with this path uses now. They no longer change. */
@@ -51,6 +74,6 @@ public record Credentials(
     /** Omits the token. */
     @Override
     public String toString() {
-        return (tls == null ? "plain text" : "TLS") + (token == null && renewedToken == null ? "" : " with a token");
+        return (tls == null ? "plain text" : "TLS") + (hasToken() ? " with a token" : "");
     }
 }

@@ -1,6 +1,7 @@
 package dev.store.cli.cluster;
 
 import dev.store.api.files.FileAccess;
+import dev.store.api.text.VariableText;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
@@ -33,8 +34,8 @@ final class ClusterDirectory {
         if (option != null) {
             return option.toAbsolutePath().normalize();
         }
-        String variable = environment.getOrDefault("STORE_LOCAL_DIR", "");
-        if (!variable.isBlank()) {
+        String variable = VariableText.get(environment, "STORE_LOCAL_DIR");
+        if (variable != null) {
             return Path.of(variable).toAbsolutePath().normalize();
         }
         String data = environment.getOrDefault("XDG_DATA_HOME", "");

@@ -2,6 +2,8 @@ package dev.store.cli.command;
 
 import dev.store.api.files.InputFiles;
 import dev.store.api.text.TokenText;
+import dev.store.api.text.VariableText;
+import dev.store.api.tls.Plaintext;
 import dev.store.api.tls.TlsFiles;
 import dev.store.cli.call.Credentials;
 import dev.store.cli.call.Endpoint;
@@ -30,13 +32,15 @@ public final class ConnectionConfig {
     private static final String TOKEN = "STORE_TOKEN";
 
     /** The variables that take precedence over a context. */
-    static final List<String> VARIABLES =
-            List.of("STORE_ENDPOINTS", "STORE_CA", "STORE_CERT", "STORE_KEY", "STORE_SERVER_NAME", TOKEN);
+    static final List<String> VARIABLES = List.of(
+            "STORE_ENDPOINTS", "STORE_CA", "STORE_CERT", "STORE_KEY", "STORE_SERVER_NAME", TOKEN, Plaintext.VARIABLE);
 
     private final ContextsFile file;
     private final String context;
     private final String endpoints;
     private final Map<String, String> security = new LinkedHashMap<>();
+
+    private boolean insecurePlaintext;
 
     /** The context's login at an identity provider, if its token is the one in use. */
     private @Nullable SavedLogin login;
@@ -48,14 +52,9 @@ public final class ConnectionConfig {
     }
 
     static ConnectionConfig of(@Nullable String endpoints, SecurityOptions options, Map<String, String> environment) {
-        String explicit = endpoints != null ? endpoints : environment.get("STORE_ENDPOINTS");
-        if (explicit != null && explicit.isBlank()) {
-            // For example, STORE_ENDPOINTS=${UNSET}. A request for another cluster must not go to the local one.
-            throw new IllegalArgumentException((endpoints != null ? "--endpoints" : "STORE_ENDPOINTS")
-                    + ": set but empty (expected: HOST:PORT,…, or not set at all)");
-        }
+        String explicit = endpoints != null ? endpoints : VariableText.get(environment, "STORE_ENDPOINTS");
         ContextsFile file = ContextsFile.of(environment);
-        String name = options.context != null ? options.context : environment.get("STORE_CONTEXT");
+        String name = options.context != null ? options.context : VariableText.get(environment, "STORE_CONTEXT");
         ClusterContexts known = file.read();
         String used = name != null ? name : known.current();
         ClusterContext cluster = used.isEmpty() ? ClusterContext.empty() : known.named(used);
@@ -71,8 +70,9 @@ public final class ConnectionConfig {
         config.set("STORE_CA", options.ca, environment, config.file(cluster, ClusterContext.CA));
         boolean ownCert =
                 config.set("STORE_CERT", options.cert, environment, config.file(cluster, ClusterContext.CERT));
-        // The context's key does not match an explicitly given certificate.
-        config.set("STORE_KEY", options.key, environment, ownCert ? "" : config.file(cluster, ClusterContext.KEY));
+        // The context's key does not match an explicitly given certificate. An empty key is in the certificate's file.
+        String key = options.key != null ? options.key : environment.get("STORE_KEY");
+        config.set("STORE_KEY", key, environment, ownCert ? "" : config.file(cluster, ClusterContext.KEY));
         config.set("STORE_SERVER_NAME", options.serverName, environment, cluster.get(ClusterContext.SERVER_NAME));
         // An explicitly given certificate replaces the identity of the context's token.
         boolean ownToken = config.set(
@@ -80,7 +80,20 @@ public final class ConnectionConfig {
         if (!ownToken && config.security.containsKey(TOKEN)) {
             config.login = SavedLogin.of(file, cluster);
         }
+        config.insecurePlaintext = allowsPlaintext(options, environment, cluster);
         return config;
+    }
+
+    private static boolean allowsPlaintext(
+            SecurityOptions options, Map<String, String> environment, ClusterContext cluster) {
+        if (options.insecurePlaintext != null) {
+            return options.insecurePlaintext;
+        }
+        String variable = environment.get(Plaintext.VARIABLE);
+        String field = ClusterContext.INSECURE_PLAINTEXT;
+        return variable != null
+                ? Plaintext.isAllowed(Plaintext.VARIABLE, variable)
+                : Plaintext.isAllowed("the context's " + field, cluster.get(field));
     }
 
     private static boolean covers(ClusterContext cluster, String explicit) {
@@ -94,12 +107,12 @@ public final class ConnectionConfig {
 
     /** Resolves one setting, and returns whether an option or variable set it. */
     private boolean set(String variable, @Nullable String option, Map<String, String> environment, String known) {
-        String explicit = option != null ? option : environment.get(variable);
+        String explicit = option != null ? option : VariableText.get(environment, variable);
         String value = explicit != null ? explicit : known;
         if (!value.isEmpty()) {
             security.put(variable, value);
         }
-        return explicit != null && !explicit.isEmpty();
+        return explicit != null;
     }
 
     /** Resolves a file name from a context. Relative paths are relative to the directory of the contexts file. */
@@ -141,14 +154,14 @@ public final class ConnectionConfig {
     public Map<String, String> variables() {
         Map<String, String> variables = new LinkedHashMap<>(security);
         variables.put("STORE_ENDPOINTS", endpoints);
+        if (insecurePlaintext) {
+            variables.put(Plaintext.VARIABLE, "true");
+        }
         return variables;
     }
 
     /** Loads the TLS files and the token for the minimal client that short commands use. */
     public Credentials credentials(Context commandContext) {
-        if (security.isEmpty()) {
-            return Credentials.PLAIN;
-        }
         String token = security.getOrDefault(TOKEN, "");
         Credentials anonymous = anonymous();
         TlsFiles tls = anonymous.tls();
@@ -158,27 +171,36 @@ public final class ConnectionConfig {
                             CertificateExpiryWarning.warn(own, security.get("STORE_CERT"), file, commandContext));
         }
         if (login != null) {
-            return new Credentials(
-                    tls,
-                    anonymous.serverName(),
-                    null,
-                    new LoginRenewal(login, Endpoint.parseList(endpoints), anonymous));
+            return anonymous.withToken(null, new LoginRenewal(login, Endpoint.parseList(endpoints), anonymous));
         }
         String first = token.isEmpty() ? null : resolveToken(token);
         if (first != null && token.startsWith("@") && !InputFiles.isPipe(Path.of(token.substring(1)))) {
-            return new Credentials(tls, anonymous.serverName(), first, new ReloadedToken(token.substring(1), first));
+            return anonymous.withToken(first, new ReloadedToken(token.substring(1), first));
         }
-        return new Credentials(tls, anonymous.serverName(), first);
+        return anonymous.withToken(first, null);
     }
 
     /** Returns the TLS settings without a token. */
     public Credentials anonymous() {
-        boolean plain = security.size() == (security.containsKey(TOKEN) ? 1 : 0);
-        return new Credentials(plain ? null : tls(), security.get("STORE_SERVER_NAME"), null);
+        return new Credentials(
+                isPlain() ? null : tls(), security.get("STORE_SERVER_NAME"), null, null, insecurePlaintext);
+    }
+
+    private boolean isPlain() {
+        return security.size() == (security.containsKey(TOKEN) ? 1 : 0);
+    }
+
+    /** Whether passwords and tokens may cross the network without TLS. */
+    public boolean insecurePlaintext() {
+        return insecurePlaintext;
     }
 
     /** Like {@link #variables}, and renews a login at an identity provider for as long as this process runs. */
     public Map<String, String> renewedVariables(Context commandContext) {
+        if (isPlain() && security.containsKey(TOKEN)) {
+            // The Java client would refuse too, but name its own settings.
+            Endpoint.parseList(endpoints).forEach(anonymous()::requireConfidential);
+        }
         if (login != null) {
             new LoginRenewal(login, Endpoint.parseList(endpoints), anonymous()).keepCurrent(commandContext.err());
         }

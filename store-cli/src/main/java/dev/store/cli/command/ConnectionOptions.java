@@ -1,5 +1,6 @@
 package dev.store.cli.command;
 
+import dev.store.api.text.VariableText;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Credentials;
 import dev.store.cli.call.Endpoint;
@@ -77,7 +78,8 @@ public final class ConnectionOptions implements FastOptions {
     }
 
     String namespace(Map<String, String> environment) {
-        return namespace != null ? namespace : environment.getOrDefault("STORE_NAMESPACE", "");
+        String given = namespace != null ? namespace : VariableText.get(environment, "STORE_NAMESPACE");
+        return given == null ? "" : given;
     }
 
     /** Takes the timeout from the environment, unless the command line sets one. */

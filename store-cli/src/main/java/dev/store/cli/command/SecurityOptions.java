@@ -57,6 +57,14 @@ public final class SecurityOptions implements FastOptions {
     @Nullable
     String token;
 
+    @Option(
+            names = "--insecure-plaintext",
+            order = 110,
+            description = "Send passwords and tokens without TLS, although others on the network can read them."
+                    + " Default: $STORE_INSECURE_PLAINTEXT.")
+    @Nullable
+    Boolean insecurePlaintext;
+
     @Override
     public boolean value(String option, String value) {
         switch (option) {

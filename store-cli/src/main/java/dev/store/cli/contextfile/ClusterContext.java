@@ -21,7 +21,12 @@ public final class ClusterContext {
     /** The user whose login issued the token. */
     public static final String USER = "user";
 
-    static final List<String> FIELDS = List.of(ENDPOINTS, CA, CERT, KEY, SERVER_NAME, USER, TOKEN);
+    /** {@code true} if passwords and tokens may cross the network without TLS. */
+    public static final String INSECURE_PLAINTEXT = "insecure-plaintext";
+
+    /** All fields, in the order of the file. */
+    public static final List<String> FIELDS =
+            List.of(ENDPOINTS, CA, CERT, KEY, SERVER_NAME, INSECURE_PLAINTEXT, USER, TOKEN);
 
     private final Map<String, String> fields;
 
@@ -37,6 +42,15 @@ public final class ClusterContext {
     /** Returns the value of a field, or an empty string if it is not set. */
     public String get(String field) {
         return fields.getOrDefault(field, "");
+    }
+
+    /** Refuses an empty field whose default is another cluster, or a connection without TLS. */
+    void requireValues(String name) {
+        for (String field : List.of(ENDPOINTS, CA, SERVER_NAME)) {
+            if (fields.containsKey(field) && get(field).isBlank()) {
+                throw new IllegalArgumentException(name + "." + field + ": empty (expected: a value, or no such line)");
+            }
+        }
     }
 
     /** Returns a copy with the field changed. An empty value removes the field. */

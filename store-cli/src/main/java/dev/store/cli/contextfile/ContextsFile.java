@@ -3,6 +3,7 @@ package dev.store.cli.contextfile;
 import com.google.protobuf.ByteString;
 import dev.store.api.files.InputFiles;
 import dev.store.api.text.Utf8Text;
+import dev.store.api.text.VariableText;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.io.File;
@@ -37,8 +38,8 @@ public final class ContextsFile {
      * a node, so it is ignored when its file holds such settings.
      */
     public static ContextsFile of(Map<String, String> environment) {
-        String own = environment.getOrDefault("STORE_CONTEXTS_FILE", "");
-        if (!own.isEmpty()) {
+        String own = VariableText.get(environment, "STORE_CONTEXTS_FILE");
+        if (own != null) {
             return new ContextsFile(own);
         }
         String shared = environment.getOrDefault("STORE_CONFIG", "");
@@ -96,7 +97,11 @@ public final class ContextsFile {
         try {
             String text = content(file);
             ClusterContexts plain = FastYamlParser.read(text);
-            return plain != null ? plain : FullYamlParser.read(text);
+            ClusterContexts contexts = plain != null ? plain : FullYamlParser.read(text);
+            for (Map.Entry<String, ClusterContext> each : contexts.all().entrySet()) {
+                each.getValue().requireValues(each.getKey());
+            }
+            return contexts;
         } catch (IOException e) {
             throw invalidFile("cannot be read: " + e);
         } catch (IllegalArgumentException e) {

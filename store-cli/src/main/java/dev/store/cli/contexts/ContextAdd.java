@@ -12,6 +12,7 @@ import dev.store.cli.contextfile.ContextsFile;
 import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -27,7 +28,7 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  store context add prod --endpoints a:7400,b:7400 --ca ca.pem",
             "  store context add prod --cert alice.pem --key alice-key.pem",
-            "  store context add prod --token ''"
+            "  store context add prod --unset token"
         })
 final class ContextAdd extends OfflineCommand {
     @Parameters(index = "0", paramLabel = "NAME", description = "Context name: letters, digits and . _ -")
@@ -69,6 +70,21 @@ final class ContextAdd extends OfflineCommand {
     @Nullable
     String token;
 
+    @Option(
+            names = "--insecure-plaintext",
+            order = 7,
+            description = "Send passwords and tokens without TLS, although others on the network can read them.")
+    @Nullable
+    Boolean insecurePlaintext;
+
+    @Option(
+            names = "--unset",
+            paramLabel = "SETTING",
+            split = ",",
+            order = 8,
+            description = "Remove these settings, such as token or ca.")
+    List<String> unset = List.of();
+
     ContextAdd(Context context) {
         super(context);
     }
@@ -78,7 +94,17 @@ final class ContextAdd extends OfflineCommand {
         ContextsFile file = ContextsFile.of(context.environment());
         ClusterContexts contexts = file.read();
         ClusterContext cluster = contexts.all().getOrDefault(name, ClusterContext.empty());
-        if (endpoints != null && !endpoints.isEmpty()) {
+        for (String field : unset) {
+            if (!ClusterContext.FIELDS.contains(field)) {
+                throw new IllegalArgumentException(
+                        "--unset: \"" + field + "\" (expected: " + String.join(", ", ClusterContext.FIELDS) + ")");
+            }
+            cluster = cluster.with(field, "");
+        }
+        if (insecurePlaintext != null) {
+            cluster = cluster.with(ClusterContext.INSECURE_PLAINTEXT, insecurePlaintext ? "true" : "");
+        }
+        if (endpoints != null) {
             var _ = Endpoint.parseList(endpoints);
         }
         cluster = set(cluster, ClusterContext.ENDPOINTS, endpoints);

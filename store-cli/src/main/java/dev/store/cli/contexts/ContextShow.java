@@ -1,5 +1,6 @@
 package dev.store.cli.contexts;
 
+import dev.store.api.tls.Plaintext;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OfflineCommand;
 import dev.store.cli.contextfile.ClusterContext;
@@ -45,10 +46,15 @@ final class ContextShow extends OfflineCommand {
         }
         ClusterContext cluster = contexts.named(shown);
         boolean token = !cluster.get(ClusterContext.TOKEN).isEmpty();
+        boolean insecure =
+                Plaintext.isAllowed(ClusterContext.INSECURE_PLAINTEXT, cluster.get(ClusterContext.INSECURE_PLAINTEXT));
         if (json()) {
             Json document = new Json().object().field("name", shown);
             SHOWN.forEach(field -> document.field(field.replace('-', '_'), cluster.get(field)));
-            context.println(document.field("token", token).endObject().take());
+            context.println(document.field("token", token)
+                    .field("insecure_plaintext", insecure)
+                    .endObject()
+                    .take());
             return ExitCode.OK;
         }
         context.println("name         " + shown);
@@ -58,6 +64,9 @@ final class ContextShow extends OfflineCommand {
             }
         }
         context.println("token        " + (token ? "saved" : "none"));
+        if (insecure) {
+            context.println(ClusterContext.INSECURE_PLAINTEXT + " true");
+        }
         return ExitCode.OK;
     }
 }

@@ -3,6 +3,7 @@ package dev.store.cli.migration;
 import dev.store.api.text.HostPort;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Credentials;
+import dev.store.cli.call.Endpoint;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Input;
@@ -115,7 +116,12 @@ final class MigrateFrom extends CallCommand {
     protected int run(BlockingClient client) throws IOException {
         String namespace = namespace().isEmpty() ? "default" : namespace();
         validate(namespace);
-        Server server = sourceOptions.server(context, kind, address, cluster.timeoutMillis());
+        Server server = sourceOptions.server(
+                context,
+                kind,
+                address,
+                cluster.timeoutMillis(),
+                cluster.config(context.environment()).insecurePlaintext());
         String scope = kind == Kind.zookeeper ? ZnodeScan.rootPath(prefix) : prefix;
         Transactions transactions = new Transactions(client);
         Checkpoint checkpoint = new Checkpoint(transactions, kind + "/" + namespace + "/" + scope);
@@ -197,6 +203,9 @@ final class MigrateFrom extends CallCommand {
     }
 
     private Server member(String name, HostPort port, Credentials store, String tokenPrefix) {
+        if (store.hasToken()) {
+            store.requireConfidential(new Endpoint(port.host(), port.port()));
+        }
         Supplier<String> renewed = store.renewedToken();
         Supplier<String> credential = () -> {
             String token = renewed == null ? store.token() : renewed.get();

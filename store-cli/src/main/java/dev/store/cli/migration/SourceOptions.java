@@ -2,6 +2,7 @@ package dev.store.cli.migration;
 
 import dev.store.api.text.HostPort;
 import dev.store.api.text.TokenText;
+import dev.store.api.tls.Plaintext;
 import dev.store.api.tls.TlsFiles;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Input;
@@ -40,7 +41,8 @@ final class SourceOptions {
     @Nullable
     String credentialFile;
 
-    Server server(Context context, MigrateFrom.Kind kind, String address, long timeoutMillis) throws IOException {
+    Server server(Context context, MigrateFrom.Kind kind, String address, long timeoutMillis, boolean insecurePlaintext)
+            throws IOException {
         String plain = address.replaceFirst("(?i)^https://", "");
         int defaultPort = switch (kind) {
             case etcd -> 2379;
@@ -51,6 +53,9 @@ final class SourceOptions {
         boolean secure = !plain.equals(address) || ca != null || certificate != null || key != null;
         TlsFiles tls =
                 secure ? TlsFiles.read(ca == null || ca.equals("system") ? null : Path.of(ca), certificate, key) : null;
+        if (credentialFile != null && !secure && !insecurePlaintext && !Plaintext.isLoopback(parsed.host())) {
+            throw new IllegalArgumentException(Plaintext.refusal(parsed, "--source-ca", "--insecure-plaintext"));
+        }
         String credential = credential(context, kind);
         return new Server(kind.name(), parsed, tls, parsed.host(), () -> credential, (int) timeoutMillis);
     }

@@ -103,7 +103,7 @@ final class ServicePolicyCommand extends CallCommand {
             names = "--default-version",
             paramLabel = "VERSION",
             order = 6,
-            description = "Version for callers that request none; empty means any version.")
+            description = "Version for callers that request none. Default: any version.")
     @Nullable
     String defaultVersion;
 
@@ -145,7 +145,7 @@ final class ServicePolicyCommand extends CallCommand {
             order = 11,
             description =
                     "Where callers go when too few instances are healthy, in order: imported regions, or service:NAME"
-                            + " for a standby. Empty turns failover off.")
+                            + " for a standby.")
     @Nullable
     String failover;
 
@@ -169,11 +169,19 @@ final class ServicePolicyCommand extends CallCommand {
             names = "--standby-for",
             paramLabel = "SERVICES",
             order = 14,
-            description = "The services that may use this one as their standby. Empty withdraws the consent.")
+            description = "The services that may use this one as their standby.")
     @Nullable
     String standbyFor;
 
-    @Option(names = "--clear", order = 15, description = "Reset the policy to the defaults.")
+    @Option(
+            names = "--unset",
+            paramLabel = "SETTING",
+            split = ",",
+            order = 15,
+            description = "Remove these settings: failover, standby-for or default-version.")
+    List<String> unset = List.of();
+
+    @Option(names = "--clear", order = 16, description = "Reset the policy to the defaults.")
     boolean clear;
 
     ServicePolicyCommand(Context context) {
@@ -199,6 +207,7 @@ final class ServicePolicyCommand extends CallCommand {
 
     private List<Consumer<ServicePolicy.Builder>> changes() {
         List<Consumer<ServicePolicy.Builder>> changes = new ArrayList<>();
+        unset.forEach(setting -> changes.add(removal(setting)));
         on(changes, protect, ServicePolicy.Builder::setProtectPercent);
         on(changes, millis("--protect-hold", protectHold), ServicePolicy.Builder::setProtectHoldMs);
         on(changes, balancing == null ? null : balancing(balancing), ServicePolicy.Builder::setBalancing);
@@ -221,6 +230,17 @@ final class ServicePolicyCommand extends CallCommand {
                 (policy, value) -> policy.setFailoverReturnMs(Math.max(1, value)));
         on(changes, standbyFor, (policy, list) -> policy.clearStandbyFor().addAllStandbyFor(ListText.texts(list)));
         return changes;
+    }
+
+    private static Consumer<ServicePolicy.Builder> removal(String setting) {
+        return switch (setting) {
+            case "failover" -> ServicePolicy.Builder::clearFailover;
+            case "standby-for" -> ServicePolicy.Builder::clearStandbyFor;
+            case "default-version" -> ServicePolicy.Builder::clearDefaultVersion;
+            default ->
+                throw new IllegalArgumentException(
+                        "--unset: \"" + setting + "\" (expected: failover, standby-for or default-version)");
+        };
     }
 
     private static <T> void on(

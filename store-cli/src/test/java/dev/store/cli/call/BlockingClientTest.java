@@ -134,7 +134,7 @@ class BlockingClientTest {
 
     private static BlockingClient renewing(ScriptedMember member, AtomicReference<String> token) {
         return new BlockingClient(
-                Endpoint.parseList(member.endpoint()), new Credentials(null, null, null, token::get), 20_000);
+                Endpoint.parseList(member.endpoint()), Credentials.PLAIN.withToken(null, token::get), 20_000);
     }
 
     @Test

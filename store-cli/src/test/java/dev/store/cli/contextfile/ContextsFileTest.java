@@ -67,7 +67,7 @@ class ContextsFileTest {
             strings = {
                 "current: a\ncontexts:\n  a:\n    endpoints: h:1,i:2\n    token: 0123 # mine\n",
                 "\ufeffcurrent: a\r\ncontexts:\r\n  a:\r\n    endpoints: \"h:1,i:2\"\r\n    token: \"0123\"\r\n",
-                "contexts:\n    a:\n        endpoints:\n        - h:1\n        - i:2\n        token: '0123'\n        ca: ~\ncurrent: a",
+                "contexts:\n    a:\n        endpoints:\n        - h:1\n        - i:2\n        token: '0123'\n        cert: ~\ncurrent: a",
                 "{\"current\": \"a\", \"contexts\": {\"a\": {\"endpoints\": \"h:1,i:2\", \"token\": \"0123\"}}}",
                 "---\ncurrent: \"a\"\n\n  # indented\ncontexts: {a: {endpoints: 'h:1,i:2', token: 0123}}\n"
             })
@@ -77,7 +77,7 @@ class ContextsFileTest {
         assertThat(read.currentContext()).isNotNull();
         assertThat(read.named("a").get(ClusterContext.ENDPOINTS)).isEqualTo("h:1,i:2");
         assertThat(read.named("a").get(ClusterContext.TOKEN)).isEqualTo("0123");
-        assertThat(read.named("a").get(ClusterContext.CA)).isEmpty();
+        assertThat(read.named("a").get(ClusterContext.CERT)).isEmpty();
     }
 
     @ParameterizedTest

@@ -72,6 +72,8 @@ final class StoreFixture extends MapPropertySource implements AutoCloseable {
     private static Map<String, Object> properties(TestNamespace namespace, ConfigurableEnvironment environment) {
         Map<String, Object> properties = new LinkedHashMap<>();
         CLEARED.forEach(name -> properties.put(name, ""));
+        // The starter accepts an empty store.ca only with this. The embedded cluster is on loopback.
+        properties.put("store.insecure-plaintext", "true");
         properties.put("store.enabled", "true");
         properties.put("store.discovery.shutdown-delay", "0");
         PropertySource<?> test =

@@ -41,7 +41,7 @@ final class CacheDirectory {
     CacheDirectory(Path root, String namespace, boolean withSecrets) {
         this.withSecrets = withSecrets;
         this.root = root;
-        this.namespace = namespace.isEmpty() ? "default" : namespace;
+        this.namespace = namespace;
         this.fromEarlierRelease = hasOnlyUnmarkedEntries(root);
     }
 

@@ -49,9 +49,10 @@ final class BalancerCache implements LiveResource, AutoCloseable {
     BalancerCache(StoreClient client, StoreProperties properties, @Nullable Path directory) {
         this.services =
                 directory == null ? client.services() : client.services().lastKnown(directory);
-        String namespace = properties.namespace().isEmpty() ? "default" : properties.namespace();
         this.names = new ServiceNames(
-                services, directory == null ? null : directory.resolve(namespace + ".names"), properties.timeout());
+                services,
+                directory == null ? null : directory.resolve(properties.namespace() + ".names"),
+                properties.timeout());
         this.options = BalancerOptions.DEFAULT.inZone(properties.zone(), properties.region());
         this.timeout = directory == null
                 ? properties.timeout()

@@ -89,7 +89,7 @@ class RandomReleasesIT {
     private void setUp() throws IOException {
         InProcessCommand store = as("");
         store.succeed("role add revealer");
-        store.succeed("role grant revealer read,reveal '' --prefix --kind configuration -n '*'");
+        store.succeed("role grant revealer read,reveal --kind configuration -n '*'");
         Map.of(
                         "admin", "administrator",
                         "approver", "administrator",

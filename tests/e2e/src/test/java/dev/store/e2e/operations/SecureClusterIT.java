@@ -66,7 +66,10 @@ class SecureClusterIT {
     @Test
     void theAdministratorHasAccessAndOtherUsersLearnWhatIsMissing() throws IOException {
         assertExitCode(0, "bin/store put greeting hello --timeout 1m");
-        assertThat(assertExitCode(7, "bin/store put greeting hi --token ''"))
+        assertThat(assertExitCode(
+                        7,
+                        "STORE_CONTEXTS_FILE=$PWD/none.yaml bin/store put greeting hi --ca cluster/certificates/ca.pem --endpoints 127.0.0.1:"
+                                + port))
                 .contains("role with write of keys \"greeting\"");
         assertExitCode(0, "echo 'correct horse' | bin/store user add bob --role reader --password-stdin");
         assertExitCode(
@@ -77,7 +80,9 @@ class SecureClusterIT {
                         + " cluster/certificates/ca.pem");
 
         for (String plain : new String[] {"get greeting", "watch greeting"}) {
-            assertThat(assertExitCode(7, "bin/store " + plain + " --context '' --endpoints 127.0.0.1:" + port))
+            assertThat(assertExitCode(
+                            7,
+                            "STORE_CONTEXTS_FILE=$PWD/none.yaml bin/store " + plain + " --endpoints 127.0.0.1:" + port))
                     .contains("takes only connections with TLS", "Check --ca");
         }
         assertThat(assertExitCode(0, "STORE_CONFIG=$PWD/bob.yaml bin/store get greeting"))
