@@ -26,8 +26,6 @@ final class RenderedFile implements Destination<byte[]> {
     /** Whether the file's state has been printed. After that, only changes are. */
     private boolean announced;
 
-    private boolean warnedOfMode;
-
     RenderedFile(
             Path path,
             Function<Reading, String> content,
@@ -57,13 +55,16 @@ final class RenderedFile implements Destination<byte[]> {
         try {
             // A link may point elsewhere by now.
             TargetFile file = TargetFile.at(path);
-            boolean changed = !file.has(wanted);
+            boolean exposed = secret && file.isOpenToAll();
+            boolean changed = exposed || !file.has(wanted);
             if (changed) {
                 replace(file, wanted, secret);
             }
-            if (secret && !warnedOfMode && file.isReadableByAll()) {
-                warnedOfMode = true;
-                UpdateOptions.log(context).accept(path + " holds a secret, and all users can read it; use chmod o-r");
+            if (exposed) {
+                UpdateOptions.log(context)
+                        .accept(
+                                path
+                                        + " holds a secret, so only its owner can read it now; to admit a group, use chmod g+r");
             }
             boolean reloads = reload != null && Files.exists(file.reloadMarker());
             if (reload != null && reloads) {

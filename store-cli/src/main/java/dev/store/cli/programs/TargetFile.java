@@ -16,7 +16,11 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -29,6 +33,9 @@ import java.util.regex.Pattern;
 record TargetFile(Path path) {
     private static final int MAX_LINKS = 40;
     private static final Pattern CANDIDATE = Pattern.compile("\\.store-(\\d{1,18})-(.*)");
+
+    private static final Set<PosixFilePermission> OTHERS = PosixFilePermissions.fromString("------rwx");
+    private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rwx------");
 
     /** Follows symbolic links, also to a file that does not exist yet, so that they stay links. */
     static TargetFile at(Path given) throws IOException {
@@ -54,8 +61,9 @@ record TargetFile(Path path) {
                 && Arrays.equals(Files.readAllBytes(path), content);
     }
 
-    boolean isReadableByAll() throws IOException {
-        return Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_READ);
+    /** Whether the file exists, and every user of the machine has some access to it. */
+    boolean isOpenToAll() throws IOException {
+        return Files.exists(path) && !Collections.disjoint(Files.getPosixFilePermissions(path), OTHERS);
     }
 
     Path candidate() {
@@ -67,7 +75,10 @@ record TargetFile(Path path) {
         return path.resolveSibling(".store-reload-" + path.getFileName());
     }
 
-    /** Writes the candidate with the owner, group and mode of the file. A new file with a secret gets the mode 0600. */
+    /**
+     * Writes the candidate with the owner, group and mode of the file. Only the owner gets access to a secret if the file is new or
+     * open to all: the group of such a file was not chosen for a secret, and may contain every user.
+     */
     void writeCandidate(byte[] content, boolean secret) throws IOException {
         Path candidate = candidate();
         boolean replaces = Files.exists(path);
@@ -80,22 +91,26 @@ record TargetFile(Path path) {
                 channel.write(rest);
             }
             if (replaces) {
-                copyOwnerAndMode(candidate);
+                copyOwnerAndMode(candidate, secret);
             }
             channel.force(true);
         }
     }
 
-    private void copyOwnerAndMode(Path candidate) throws IOException {
+    private void copyOwnerAndMode(Path candidate, boolean secret) throws IOException {
         PosixFileAttributes wanted = Files.readAttributes(path, PosixFileAttributes.class);
         PosixFileAttributeView view =
                 Files.getFileAttributeView(candidate, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
         PosixFileAttributes actual = view.readAttributes();
+        Set<PosixFilePermission> mode = new HashSet<>(wanted.permissions());
+        if (secret && !Collections.disjoint(mode, OTHERS)) {
+            mode.retainAll(OWNER);
+        }
         try {
             if (!actual.group().equals(wanted.group())) {
                 view.setGroup(wanted.group());
             }
-            view.setPermissions(wanted.permissions());
+            view.setPermissions(mode);
             if (!actual.owner().equals(wanted.owner())) {
                 view.setOwner(wanted.owner());
             }

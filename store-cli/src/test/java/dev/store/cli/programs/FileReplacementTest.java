@@ -29,6 +29,20 @@ class FileReplacementTest {
     }
 
     @Test
+    void aFileThatIsOpenToAllIsClosedBeforeItGetsASecret() throws IOException {
+        Path path = Files.createFile(directory.resolve("app.yaml"));
+        Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
+        replace(path, false);
+        assertThat(mode(path)).isEqualTo("rw-r--r--");
+
+        TargetFile file = TargetFile.at(path);
+        file.writeCandidate(new byte[] {'x'}, true);
+        assertThat(mode(file.candidate())).isEqualTo("rw-------");
+        file.replaceWithCandidate();
+        assertThat(file.isOpenToAll()).isFalse();
+    }
+
+    @Test
     void aLinkAndTheModeOfItsTargetAreKept() throws IOException {
         Path target = directory.resolve("target");
         Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("target"));
