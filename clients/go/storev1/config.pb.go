@@ -1053,7 +1053,10 @@ type ConfigDraft struct {
 	SecretType *ConfigType `protobuf:"varint,13,opt,name=secret_type,json=secretType,proto3,enum=store.v1.ConfigType,oneof" json:"secret_type,omitempty"`
 	// Makes a secret entry plain again, also a deleted one. Its earlier versions stay secret. This needs the actions MANAGE
 	// and REVEAL, and is audited. Not with `secret`, and not in a canary release. A member below feature level 13 ignores it.
-	Plain         bool `protobuf:"varint,20,opt,name=plain,proto3" json:"plain,omitempty"`
+	Plain bool `protobuf:"varint,20,opt,name=plain,proto3" json:"plain,omitempty"`
+	// The content comes from a backup. As in a rollback, a secret is then accepted with a warning even if a parser changes one of
+	// its values, such as an unquoted 004217 in YAML.
+	Restored      bool `protobuf:"varint,30,opt,name=restored,proto3" json:"restored,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1182,6 +1185,13 @@ func (x *ConfigDraft) GetSecretType() ConfigType {
 func (x *ConfigDraft) GetPlain() bool {
 	if x != nil {
 		return x.Plain
+	}
+	return false
+}
+
+func (x *ConfigDraft) GetRestored() bool {
+	if x != nil {
+		return x.Restored
 	}
 	return false
 }
@@ -7206,7 +7216,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\bapprover\x18\x03 \x01(\tR\bapprover\x12'\n" +
 	"\x0foverride_reason\x18\x04 \x01(\tR\x0eoverrideReason\x12%\n" +
 	"\x0erequester_name\x18\x05 \x01(\tR\rrequesterName\x12#\n" +
-	"\rapprover_name\x18\x06 \x01(\tR\fapproverName\"\x96\x05\n" +
+	"\rapprover_name\x18\x06 \x01(\tR\fapproverName\"\xb2\x05\n" +
 	"\vConfigDraft\x12%\n" +
 	"\x03key\x18\x01 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\x12(\n" +
 	"\x04type\x18\x02 \x01(\x0e2\x14.store.v1.ConfigTypeR\x04type\x12\x18\n" +
@@ -7224,7 +7234,8 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\fguessed_type\x18\f \x01(\x0e2\x14.store.v1.ConfigTypeR\vguessedType\x12:\n" +
 	"\vsecret_type\x18\r \x01(\x0e2\x14.store.v1.ConfigTypeH\x01R\n" +
 	"secretType\x88\x01\x01\x12\x14\n" +
-	"\x05plain\x18\x14 \x01(\bR\x05plain\x1a9\n" +
+	"\x05plain\x18\x14 \x01(\bR\x05plain\x12\x1a\n" +
+	"\brestored\x18\x1e \x01(\bR\brestored\x1a9\n" +
 	"\vLabelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x13\n" +

@@ -515,6 +515,7 @@ class ConfigDraft(_message.Message):
     GUESSED_TYPE_FIELD_NUMBER: _builtins.int
     SECRET_TYPE_FIELD_NUMBER: _builtins.int
     PLAIN_FIELD_NUMBER: _builtins.int
+    RESTORED_FIELD_NUMBER: _builtins.int
     type: Global___ConfigType.ValueType
     content: _builtins.bytes
     description: _builtins.str
@@ -544,6 +545,10 @@ class ConfigDraft(_message.Message):
     """Makes a secret entry plain again, also a deleted one. Its earlier versions stay secret. This needs the actions MANAGE
     and REVEAL, and is audited. Not with `secret`, and not in a canary release. A member below feature level 13 ignores it.
     """
+    restored: _builtins.bool
+    """The content comes from a backup. As in a rollback, a secret is then accepted with a warning even if a parser changes one of
+    its values, such as an unquoted 004217 in YAML.
+    """
     @_builtins.property
     def key(self) -> Global___ConfigKey: ...
     @_builtins.property
@@ -565,10 +570,11 @@ class ConfigDraft(_message.Message):
         guessed_type: Global___ConfigType.ValueType = ...,
         secret_type: Global___ConfigType.ValueType | None = ...,
         plain: _builtins.bool = ...,
+        restored: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_secret_type", b"_secret_type", "expected_version", b"expected_version", "key", b"key", "secret_type", b"secret_type"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_secret_type", b"_secret_type", "content", b"content", "description", b"description", "expected_version", b"expected_version", "guessed_type", b"guessed_type", "keep_description", b"keep_description", "keep_labels", b"keep_labels", "keep_metadata", b"keep_metadata", "keep_type", b"keep_type", "key", b"key", "labels", b"labels", "plain", b"plain", "secret", b"secret", "secret_type", b"secret_type", "type", b"type"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_secret_type", b"_secret_type", "content", b"content", "description", b"description", "expected_version", b"expected_version", "guessed_type", b"guessed_type", "keep_description", b"keep_description", "keep_labels", b"keep_labels", "keep_metadata", b"keep_metadata", "keep_type", b"keep_type", "key", b"key", "labels", b"labels", "plain", b"plain", "restored", b"restored", "secret", b"secret", "secret_type", b"secret_type", "type", b"type"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__expected_version: _TypeAlias = _typing.Literal["expected_version"]  # noqa: Y015
     _WhichOneofArgType__expected_version: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version"]  # noqa: Y015

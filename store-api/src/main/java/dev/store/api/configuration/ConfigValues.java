@@ -124,7 +124,13 @@ public final class ConfigValues {
         return Optional.ofNullable(walk(root, key));
     }
 
-    /** Like {@link #find}, but decimals are strings, exactly as they were written. The empty key finds everything. */
+    /** Finds a key in any tree of maps and lists. */
+    @Internal
+    public static Optional<Object> find(@Nullable Object tree, String key) {
+        return Optional.ofNullable(walk(tree, key));
+    }
+
+    /** Like {@link #find(String)}, but decimals are strings, exactly as they were written. The empty key finds everything. */
     @Internal
     public Optional<Object> findWritten(String key) {
         return Optional.ofNullable(walk(json.isEmpty() ? root : written(), key));

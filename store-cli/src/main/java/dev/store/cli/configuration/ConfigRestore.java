@@ -161,13 +161,15 @@ public final class ConfigRestore implements RestorePlan {
         PlanClient tried;
         ChangePlan found = null;
         do {
-            ConfigSource source = selection
-                    .source(wanted)
-                    .addAllScope(wanted.groups())
-                    .addAllScope(present.groups())
-                    .build();
+            ConfigSource.Builder source =
+                    selection.source(wanted).addAllScope(wanted.groups()).addAllScope(present.groups());
+            source.getDraftsBuilderList().forEach(draft -> draft.setRestored(true));
             tried = new PlanClient(
-                    command.context, target, source, PlanClient.options(options.review, dryRun, prune), template);
+                    command.context,
+                    target,
+                    source.build(),
+                    PlanClient.options(options.review, dryRun, prune),
+                    template);
             try {
                 found = tried.plan();
             } catch (StoreException e) {

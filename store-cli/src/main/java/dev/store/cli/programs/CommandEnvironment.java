@@ -93,7 +93,7 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
             ConfigVersion version = reading.existingEntry(entry);
             canary |= version.gray() || version.usesGray();
             boolean keepsCase = version.format() == ConfigFormat.DOTENV;
-            variables.putAll(Variables.of(entry, Reading.value(version, "").orElse(Map.of()), prefix, keepsCase));
+            variables.putAll(Variables.of(entry, reading.value(version, "").orElse(Map.of()), prefix, keepsCase));
             LoaderVariables.check(entry, variables.keySet(), allowed);
         }
         Variables.checkTotalSize(variables);

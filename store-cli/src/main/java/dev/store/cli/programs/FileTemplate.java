@@ -143,7 +143,7 @@ final class FileTemplate {
                 function(
                         "value(\"GROUP/NAME\") or value(\"GROUP/NAME\", \"KEY\")",
                         2,
-                        (name, key) -> reading.entry(name).flatMap(version -> Reading.value(version, key))),
+                        (name, key) -> reading.entry(name).flatMap(version -> reading.value(version, key))),
                 "key",
                 function("key(\"KEY\")", 1, (key, none) -> reading.key(key)),
                 "keys",

@@ -1,6 +1,8 @@
 package dev.store.cli.programs;
 
 import dev.store.api.client.Keys;
+import dev.store.api.configuration.ConfigFormat;
+import dev.store.api.configuration.ConfigValues;
 import dev.store.api.configuration.ConfigVersion;
 import dev.store.api.configuration.StagedConfig.Snapshot;
 import dev.store.api.discovery.ServiceInstance;
@@ -30,6 +32,7 @@ final class Reading {
     private final Map<EntryFeed, Snapshot> snapshots = new HashMap<>();
 
     private final Map<String, Optional<ConfigVersion>> entries = new HashMap<>();
+    private final Map<String, Optional<Object>> values = new HashMap<>();
     private final Map<KeyFeed, SortedMap<String, String>> keys = new HashMap<>();
 
     /** @param secretInEffect whether the destination's present state may contain a secret, which a failure could quote */
@@ -54,10 +57,20 @@ final class Reading {
         return entry(name).orElseThrow(() -> new Rejection("entry " + name + " does not exist", "", ExitCode.NO));
     }
 
-    /** The value at a key of a structured entry, with decimals as strings. The empty key gives all values. */
-    static Optional<Object> value(ConfigVersion version, String key) {
+    /** The value at a key of a structured entry, with numbers as they were written. The empty key gives all values. */
+    Optional<Object> value(ConfigVersion version, String key) {
+        return ConfigValues.find(
+                values.computeIfAbsent(version.name().toString(), _ -> written(version))
+                        .orElse(null),
+                key);
+    }
+
+    private static Optional<Object> written(ConfigVersion version) {
         try {
-            return version.values().findWritten(key);
+            return version.values()
+                    .findWritten("")
+                    .map(all ->
+                            version.format() == ConfigFormat.YAML ? WrittenNumbers.restore(all, version.text()) : all);
         } catch (IllegalStateException e) {
             throw new Rejection(
                     "entry " + version.name() + " has no keys (expected: one document in a format such as yaml,"

@@ -1,6 +1,7 @@
 package dev.store.server.authorization;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigDraft;
@@ -19,6 +20,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -53,27 +55,35 @@ class SecretValuesTest {
     }
 
     @Test
-    void everyWayToPublishWarnsWithoutTheValue() {
-        ConfigPublishRequest.Builder release = release("vault", "pin", "pin: 004217", true);
+    void everyWayToPublishRefusesAChangedValueWithoutQuotingIt() {
+        root.publish(release("vault", "pin", "pin: '004217'", true).build());
+        // The entry stays secret, although this draft does not say so.
+        ConfigPublishRequest.Builder release = release("vault", "pin", "pin: 004217", false);
         ConfigDraft draft = release.getDrafts(0);
-
-        List<Object> responses = List.of(
-                root.publish(release.clone().setDryRun(true).build()),
-                root.publish(release.build()),
-                root.validate(ConfigValidateRequest.newBuilder()
-                        .setKey(draft.getKey())
-                        .setType(draft.getType())
-                        .setContent(draft.getContent())
-                        .build()),
-                root.startGray(ConfigStartGrayRequest.newBuilder()
+        List<ThrowingCallable> writes = List.of(
+                () -> root.publish(release.clone().setDryRun(true).build()),
+                () -> root.publish(release.build()),
+                () -> root.startGray(ConfigStartGrayRequest.newBuilder()
                         .setDraft(draft)
                         .setRule(ConfigGrayRule.newBuilder().setPercent(1))
                         .build()));
 
-        assertThat(responses)
-                .allSatisfy(response -> assertThat(response.toString())
-                        .contains("line 1: ", "will not arrive as written")
-                        .doesNotContain("004217"));
+        assertThat(writes)
+                .allSatisfy(write -> assertThatThrownBy(write)
+                        .hasMessageContainingAll("line 1: ", "put it in quotes")
+                        .hasMessageNotContaining("004217"));
+        assertThat(root.validate(ConfigValidateRequest.newBuilder()
+                                .setKey(draft.getKey())
+                                .setType(draft.getType())
+                                .setContent(draft.getContent())
+                                .build())
+                        .getProblemsList())
+                .singleElement()
+                .matches(problem -> !problem.getWarning() && problem.getLine() == 1);
+        assertThat(root.publish(release.setDrafts(0, draft.toBuilder().setRestored(true))
+                                .build())
+                        .getWarningsList())
+                .anyMatch(warning -> warning.contains("put it in quotes"));
     }
 
     @Test

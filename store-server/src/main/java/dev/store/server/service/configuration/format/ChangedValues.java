@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.Event;
@@ -20,8 +21,8 @@ import org.snakeyaml.engine.v2.exceptions.Mark;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Finds the values of well-formed content that will not reach a program as they are written. There is one warning for each cause,
- * and none quotes a secret.
+ * Finds the values of well-formed content that will not reach a program as they are written. There is one finding for each cause,
+ * and none quotes a secret. A secret that a parser would change is refused, because a password with other characters is a wrong one.
  */
 public final class ChangedValues {
     private static final int NAMED_LINES = 5;
@@ -49,22 +50,25 @@ public final class ChangedValues {
     private static final String CUT_BY_COMMENT = "[^#;:=]*+[:=][ \\t]*+[^\\s\"'#][^\"']*?[ \\t]%s[^\\s#].*+";
 
     private static final Map<ConfigType, Pattern> CUT_VALUES = Map.of(
-            ConfigType.CONFIG_TYPE_YAML, Pattern.compile(CUT_BY_COMMENT.replace("%s", "#")),
             ConfigType.CONFIG_TYPE_DOTENV, Pattern.compile(CUT_BY_COMMENT.replace("%s", "#")),
             ConfigType.CONFIG_TYPE_INI, Pattern.compile(CUT_BY_COMMENT.replace("%s", "[#;]")));
 
     /** A line, other than a comment, with an expression of Spring's. */
     private static final Pattern EXPRESSION = Pattern.compile("(?![ \\t]*+#)(?>.*?#\\{)[^}]*+}.*+");
 
-    /** What follows the colon of a key whose value YAML has taken for a comment. */
+    private static final String CUT =
+            "the rest of an unquoted value is read as a comment, so it will not arrive; put the value in quotes";
+
+    /** What follows a value, or the colon of a key, where YAML has taken characters of a password for a comment. */
     private static final Pattern COMMENT_AS_VALUE = Pattern.compile("[ \\t]++#\\S");
 
     /**
      * A warning.
      *
      * @param line the first line that it applies to
+     * @param refused whether the content cannot be published
      */
-    public record Warning(int line, String message) {}
+    public record Warning(int line, String message, boolean refused) {}
 
     private final EntryName name;
     private final boolean secret;
@@ -103,10 +107,10 @@ public final class ChangedValues {
                     "Store does not expand a variable such as ${NAME}, so it arrives as written; write its value, use ${GROUP/NAME:KEY}, or put it in single quotes");
         }
         if (found.secret && CUT_VALUES.containsKey(ConfigTypes.of(version))) {
-            found.addLines(
-                    Objects.requireNonNull(CUT_VALUES.get(ConfigTypes.of(version))),
-                    "the rest of an unquoted value is read as a comment, so it will not arrive; put the value in quotes");
+            found.addLines(Objects.requireNonNull(CUT_VALUES.get(ConfigTypes.of(version))), CUT);
         }
+        // The causes up to here are those of the parsers. For the following ones, no spelling suits every reader.
+        Set<String> refused = found.secret ? Set.copyOf(found.causes.keySet()) : Set.of();
         if (found.secret && !found.isForSpring()) {
             found.addLines(
                     EXPRESSION,
@@ -114,7 +118,10 @@ public final class ChangedValues {
         }
         found.dollars();
         return found.causes.entrySet().stream()
-                .map(cause -> new Warning(cause.getValue().get(0), lines(cause.getValue()) + ": " + cause.getKey()))
+                .map(cause -> new Warning(
+                        cause.getValue().get(0),
+                        lines(cause.getValue()) + ": " + cause.getKey(),
+                        refused.contains(cause.getKey())))
                 .toList();
     }
 
@@ -174,6 +181,8 @@ public final class ChangedValues {
                                 "YAML reads a value that begins with !, & or # as a tag, an anchor or a comment, so it will not arrive as written; put it in quotes");
                     } else if (scalar.isPlain() && !isExplicit(scalar) && changes(key, scalar.getValue())) {
                         add(line, advice(scalar.getValue()));
+                    } else if (secret && scalar.isPlain() && isBeforeComment(scalar)) {
+                        add(line, CUT);
                     }
                 }
                 case Alias -> open.element().advance();
@@ -193,15 +202,15 @@ public final class ChangedValues {
         if (scalar.getTag().isPresent() || !scalar.getValue().isEmpty()) {
             return scalar.getTag().isPresent();
         }
+        return scalar.getAnchor().isPresent() || isBeforeComment(scalar);
+    }
+
+    private boolean isBeforeComment(ScalarEvent scalar) {
         // Marks count code points, and only move forward.
         int codePoint = scalar.getEndMark().map(Mark::getIndex).orElse(markedCodePoint);
         markedChar = text.offsetByCodePoints(markedChar, codePoint - markedCodePoint);
         markedCodePoint = codePoint;
-        return scalar.getAnchor().isPresent()
-                || COMMENT_AS_VALUE
-                        .matcher(text)
-                        .region(markedChar, text.length())
-                        .lookingAt();
+        return COMMENT_AS_VALUE.matcher(text).region(markedChar, text.length()).lookingAt();
     }
 
     /** Whether a standard tag, such as {@code !!int}, states the type. */
@@ -216,7 +225,8 @@ public final class ChangedValues {
             return false;
         }
         if (secret) {
-            return !YamlScalars.keepsText(written) || (isForSpring() && !SpringCompatibilityCheck.keepsText(written));
+            // A Spring application can import an entry of any group, and reads it as YAML 1.1.
+            return !YamlScalars.keepsText(written) || !SpringCompatibilityCheck.keepsText(written);
         }
         return value.isNumber()
                 && !YamlScalars.keepsText(written)
@@ -237,7 +247,7 @@ public final class ChangedValues {
             firstNumber = ConfigRequests.abbreviate(written);
         }
         return "YAML reads a value such as " + firstNumber
-                + " as a number, so it will not arrive as written; put it in quotes, or write a plain decimal number";
+                + " as a number, so in a client library it will not arrive as written; put it in quotes, or write a plain decimal number";
     }
 
     private void dollars() {

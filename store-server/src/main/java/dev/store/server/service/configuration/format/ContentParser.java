@@ -99,6 +99,18 @@ public final class ContentParser {
         }
     }
 
+    /** Like {@link #treeIfAny}, but YAML numbers and booleans keep their original spelling. */
+    public static @Nullable JsonNode verbatimTreeIfAny(ConfigType type, ByteString content) {
+        if (type != ConfigType.CONFIG_TYPE_YAML) {
+            return treeIfAny(type, content);
+        }
+        try {
+            return YamlContent.only(YamlContent.documents(stripBom(utf8(content)), true));
+        } catch (Malformed e) {
+            return null;
+        }
+    }
+
     /** Describes the first thing in valid content that is probably a mistake, such as a repeated key. */
     public static Optional<String> warning(ConfigType type, ByteString content) {
         return ConfigTypes.isTextType(type)

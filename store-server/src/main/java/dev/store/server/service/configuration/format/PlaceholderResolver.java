@@ -8,6 +8,7 @@ import dev.store.api.internal.WorkBudget;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
 import dev.store.raft.Caller;
+import dev.store.server.core.records.WrittenScalar;
 import dev.store.server.core.spring.SecretMarks;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
@@ -19,6 +20,8 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Replaces placeholders in content with values from other entries: {@code ${group/name:key}} and {@code ${group/name}}.
@@ -251,7 +254,7 @@ public final class PlaceholderResolver {
         if (!target.parsed) {
             target.tree = trees != null
                     ? trees.apply(target.name)
-                    : ContentParser.treeIfAny(ConfigTypes.of(target.entry), target.entry.getContent());
+                    : ContentParser.verbatimTreeIfAny(ConfigTypes.of(target.entry), target.entry.getContent());
             target.parsed = true;
         }
         JsonNode tree = target.tree;
@@ -260,7 +263,25 @@ public final class PlaceholderResolver {
             throw unresolved("placeholder: ${" + reference + "} in " + chain.get(chain.size() - 1)
                     + " (expected: a key that exists in an entry of type json, yaml, toml, properties, ini or dotenv)");
         }
-        return value;
+        boolean respelled = value instanceof WrittenScalar
+                && WrittenScalar.typed(value).isNumber()
+                && !YamlScalars.keepsText(value.asString());
+        return respelled ? value : typed(value);
+    }
+
+    /** A copy with numbers and booleans in place of their spellings. A structure is inserted as JSON, and keeps its types. */
+    private static JsonNode typed(JsonNode node) {
+        if (node instanceof ObjectNode object) {
+            ObjectNode copy = object.objectNode();
+            object.properties().forEach(field -> copy.set(field.getKey(), typed(field.getValue())));
+            return copy;
+        }
+        if (node instanceof ArrayNode array) {
+            ArrayNode copy = array.arrayNode();
+            array.forEach(item -> copy.add(typed(item)));
+            return copy;
+        }
+        return WrittenScalar.typed(node);
     }
 
     private static String text(JsonNode value) {

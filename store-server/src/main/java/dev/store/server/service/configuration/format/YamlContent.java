@@ -36,7 +36,11 @@ final class YamlContent {
 
     /** Parses a single document; returns null if there are several. */
     static @Nullable JsonNode parse(String text) throws ContentParser.Malformed {
-        List<JsonNode> documents = documents(text);
+        return only(documents(text));
+    }
+
+    /** The only document; null if there are several. */
+    static @Nullable JsonNode only(List<JsonNode> documents) {
         return documents.size() > 1 ? null : documents.isEmpty() ? NullNode.getInstance() : documents.get(0);
     }
 
@@ -50,7 +54,7 @@ final class YamlContent {
         return documents(text, true).stream().findFirst().orElse(NullNode.getInstance());
     }
 
-    private static List<JsonNode> documents(String text, boolean asWritten) throws ContentParser.Malformed {
+    static List<JsonNode> documents(String text, boolean asWritten) throws ContentParser.Malformed {
         try {
             countEvents(text);
             List<JsonNode> documents = new ArrayList<>();

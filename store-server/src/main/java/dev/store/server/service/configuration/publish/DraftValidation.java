@@ -102,7 +102,7 @@ public final class DraftValidation {
                     .forEach(changed -> problems.add(ConfigProblem.newBuilder()
                             .setMessage(changed.message())
                             .setLine(changed.line())
-                            .setWarning(true)
+                            .setWarning(!changed.refused())
                             .build()));
             difference.ifPresent(message -> problems.add(ConfigProblem.newBuilder()
                     .setMessage(message)

@@ -261,12 +261,12 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
             keepMetadata(draft, kept, next);
         }
         ConfigEntry version = next.build();
-        check(item.name, version, restores);
+        check(item.name, version, restores, restores || draft.getRestored());
         warnings.addAll(secrets.warnings(item, state, version));
         return version;
     }
 
-    private void check(EntryName name, ConfigEntry next, boolean restores) {
+    private void check(EntryName name, ConfigEntry next, boolean restores, boolean wasStored) {
         context.validator().content(name, next, assumed).ifPresent(difference -> {
             // A rollback or a copy has content that applications have already run with.
             if (name.group().equals(SpringCompatibilityCheck.GROUP) && !restores) {
@@ -278,7 +278,12 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
             }
             warnings.add(name + ": " + difference);
         });
-        ChangedValues.in(name, next).forEach(changed -> warnings.add(name + ": " + changed.message()));
+        for (ChangedValues.Warning changed : ChangedValues.in(name, next)) {
+            if (changed.refused() && !wasStored) {
+                throw new StoreException(ErrorCode.INVALID_ARGUMENT, "secret " + name + ", " + changed.message());
+            }
+            warnings.add(name + ": " + changed.message());
+        }
         ContentParser.warning(ConfigTypes.of(next), next.getContent())
                 .ifPresent(repeated -> warnings.add(name + ": "
                         + (next.getSecret()

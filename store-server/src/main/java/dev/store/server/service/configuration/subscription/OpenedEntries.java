@@ -33,7 +33,8 @@ public final class OpenedEntries {
     JsonNode tree(Secrets secrets, ConfigKeyspaceReader stored, EntryName name, long version) {
         return trees.get(new Key(name, version, stored.revision()), () -> {
                     ConfigEntry entry = open(secrets, stored, name, version);
-                    return Optional.ofNullable(ContentParser.treeIfAny(ConfigTypes.of(entry), entry.getContent()));
+                    return Optional.ofNullable(
+                            ContentParser.verbatimTreeIfAny(ConfigTypes.of(entry), entry.getContent()));
                 })
                 .orElse(null);
     }

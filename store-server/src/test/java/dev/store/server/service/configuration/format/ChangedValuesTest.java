@@ -144,6 +144,27 @@ class ChangedValuesTest {
     }
 
     @Test
+    void aPlaceholderInsertsANumberAsItWasWritten() {
+        ConfigEntry user = yaml("a: ${g/db:k}\nb: x${g/db:k}", false);
+
+        assertThat(resolve("a", user, yaml("k: 004217", true))).isEqualTo("a: \"004217\"\nb: x004217");
+        assertThat(resolve("a", user, yaml("k: 0x1F", false))).isEqualTo("a: 0x1F\nb: x0x1F");
+        assertThat(resolve("a", yaml("a: ${g/db:k}", false), yaml("k: {n: [0x1F], on: True}", false)))
+                .isEqualTo("a: {\"n\":[31],\"on\":true}");
+    }
+
+    @Test
+    void onlyASecretThatAParserChangesIsRefused() {
+        EntryName name = new EntryName("default", "g", "a");
+        for (String value : List.of("004217", "NO", "12:30", "1.10", "!Xy9", "abc #def")) {
+            assertThat(ChangedValues.in(name, yaml("k: " + value, true))).anyMatch(ChangedValues.Warning::refused);
+            assertThat(ChangedValues.in(name, yaml("k: " + value, false))).noneMatch(ChangedValues.Warning::refused);
+        }
+        assertThat(ChangedValues.in(name, yaml("a: 'x#{y}${z}'\nb: |\n  c: d #e\nf: 2024-01-05", true)))
+                .noneMatch(ChangedValues.Warning::refused);
+    }
+
+    @Test
     void aVariableInDotenvIsNotExpanded() {
         String content = "A=1\nB=\"${A}\"\nC=x$A/y\nD='${A}'\nE=${g/n:k}\n# F=${A}\nG=5$ # ${A}\nH=${A:-1}";
         ConfigEntry version = ConfigEntry.newBuilder()
