@@ -68,7 +68,7 @@ type DiscoveryClient interface {
 	// Sets or clears the policy of a service; the service need not have instances.
 	SetPolicy(ctx context.Context, in *SetPolicyRequest, opts ...grpc.CallOption) (*SetPolicyResponse, error)
 	// Deletes a service that has no instances, and its policy. Fails with FAILED_PRECONDITION/SERVICE_IN_USE if it has
-	// instances.
+	// instances, or if its policy has `failover` or `standby_for`; remove those with SetPolicy first.
 	ForgetService(ctx context.Context, in *ForgetServiceRequest, opts ...grpc.CallOption) (*ForgetServiceResponse, error)
 	// Lists the services of a namespace with their instance counts, sorted by name.
 	ListServices(ctx context.Context, in *ListServicesRequest, opts ...grpc.CallOption) (*ListServicesResponse, error)
@@ -229,7 +229,7 @@ type DiscoveryServer interface {
 	// Sets or clears the policy of a service; the service need not have instances.
 	SetPolicy(context.Context, *SetPolicyRequest) (*SetPolicyResponse, error)
 	// Deletes a service that has no instances, and its policy. Fails with FAILED_PRECONDITION/SERVICE_IN_USE if it has
-	// instances.
+	// instances, or if its policy has `failover` or `standby_for`; remove those with SetPolicy first.
 	ForgetService(context.Context, *ForgetServiceRequest) (*ForgetServiceResponse, error)
 	// Lists the services of a namespace with their instance counts, sorted by name.
 	ListServices(context.Context, *ListServicesRequest) (*ListServicesResponse, error)

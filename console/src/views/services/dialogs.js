@@ -222,8 +222,8 @@ export function deleteService(service) {
         title: `Delete ${service}?`,
         body: () =>
             html`<p>
-                The service has no instances. This removes its name, its settings for protection and load balancing, and
-                the drains and weights of its former instances. A traffic policy is not deleted.
+                The service has no local instances. This removes its name, its settings for protection and load
+                balancing, and the drains and weights of its former instances. A traffic policy is not deleted.
             </p>`,
         confirm: "Delete",
         danger: true,

@@ -59,7 +59,8 @@ class ServicePage extends View {
                 : this.#deleteButton(summary),
         })}
         ${mayAccess("read", this.#key) || tab ? pageTabs("Service", TABS, { service }) : nothing}
-        ${summary?.protected ? notice("warning", PROTECTED) : nothing} ${this.#tab(tab, summary)}`;
+        ${summary?.protected ? notice("warning", PROTECTED) : nothing} ${failoverNotice(summary)}
+        ${this.#tab(tab, summary)}`;
     }
 
     /** @param {Api<"ServiceSummary"> | undefined} summary */
@@ -86,6 +87,18 @@ class ServicePage extends View {
                 : authorizationTab(policy, publication),
         );
     }
+}
+
+/** @param {Api<"ServiceSummary"> | undefined} summary */
+function failoverNotice(summary) {
+    const { failover = [], standby_for = [] } = summary?.policy ?? {};
+    const current = summary?.failover?.target;
+    const sentences = [
+        current ? `Callers now get the instances of ${current}.` : "",
+        failover.length ? `This service fails over to ${failover.join(", ")}.` : "",
+        standby_for.length ? `This service is the standby of ${standby_for.join(", ")}.` : "",
+    ].filter(Boolean);
+    return sentences.length ? notice(current ? "warning" : "info", sentences.join(" ")) : nothing;
 }
 
 customElements.define("store-service-page", ServicePage);

@@ -147,7 +147,7 @@ class DiscoveryServicer:
 
     def ForgetService(self, request, context):
         """Deletes a service that has no instances, and its policy. Fails with FAILED_PRECONDITION/SERVICE_IN_USE if it has
-        instances.
+        instances, or if its policy has `failover` or `standby_for`; remove those with SetPolicy first.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -65,7 +65,7 @@ class DiscoveryStub:
     """Sets or clears the policy of a service; the service need not have instances."""
     ForgetService: _grpc.UnaryUnaryMultiCallable[_discovery_pb2.ForgetServiceRequest, _discovery_pb2.ForgetServiceResponse]
     """Deletes a service that has no instances, and its policy. Fails with FAILED_PRECONDITION/SERVICE_IN_USE if it has
-    instances.
+    instances, or if its policy has `failover` or `standby_for`; remove those with SetPolicy first.
     """
     ListServices: _grpc.UnaryUnaryMultiCallable[_discovery_pb2.ListServicesRequest, _discovery_pb2.ListServicesResponse]
     """Lists the services of a namespace with their instance counts, sorted by name."""
@@ -97,7 +97,7 @@ class DiscoveryAsyncStub(DiscoveryStub):
     """Sets or clears the policy of a service; the service need not have instances."""
     ForgetService: _aio.UnaryUnaryMultiCallable[_discovery_pb2.ForgetServiceRequest, _discovery_pb2.ForgetServiceResponse]  # type: ignore[assignment]
     """Deletes a service that has no instances, and its policy. Fails with FAILED_PRECONDITION/SERVICE_IN_USE if it has
-    instances.
+    instances, or if its policy has `failover` or `standby_for`; remove those with SetPolicy first.
     """
     ListServices: _aio.UnaryUnaryMultiCallable[_discovery_pb2.ListServicesRequest, _discovery_pb2.ListServicesResponse]  # type: ignore[assignment]
     """Lists the services of a namespace with their instance counts, sorted by name."""
@@ -174,7 +174,7 @@ class DiscoveryServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_discovery_pb2.ForgetServiceResponse, _abc.Awaitable[_discovery_pb2.ForgetServiceResponse]]:
         """Deletes a service that has no instances, and its policy. Fails with FAILED_PRECONDITION/SERVICE_IN_USE if it has
-        instances.
+        instances, or if its policy has `failover` or `standby_for`; remove those with SetPolicy first.
         """
 
     @_abc_1.abstractmethod

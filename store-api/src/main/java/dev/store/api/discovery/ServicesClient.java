@@ -273,7 +273,7 @@ public final class ServicesClient {
                 .thenApply(response -> null);
     }
 
-    /** Deletes a service and its policy. Fails with SERVICE_IN_USE if it has instances. */
+    /** Deletes a service and its policy. Fails with SERVICE_IN_USE if it has instances, fails over, or is a standby. */
     public CompletableFuture<Void> forget(String service) {
         return calls.mutation(
                         DiscoveryGrpc.getForgetServiceMethod(),

@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
         name = "forget",
         header = "Delete a service that has no instances, and its policy.",
         description =
-                "A service remains listed after its last instance is removed, until you delete it with this command.")
+                "A service remains listed after its last instance is removed, until you delete it with this command."
+                        + " If it has a failover policy or is a standby, remove that first with `store service policy --unset`.")
 final class ServiceForget extends CallCommand {
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     String service = "";

@@ -4,6 +4,7 @@ import static dev.store.server.service.regions.Region.services;
 import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.testing.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.api.client.StoreClient;
 import dev.store.api.discovery.BalancerOptions;
@@ -11,6 +12,7 @@ import dev.store.api.discovery.ServiceBalancer;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.EvacuateRequest;
 import dev.store.api.v1.FailoverStatus;
+import dev.store.api.v1.ForgetServiceRequest;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.ResolveResponse;
@@ -207,6 +209,26 @@ class RegionFailoverTest extends TwoRegions {
             eu.regions().evacuate(EvacuateRequest.getDefaultInstance());
         }
         eu.awaitCalled("pay", "10.1.0.1");
+    }
+
+    @Test
+    void aServiceIsNotDeletedWithItsFailoverOrItsStandbyRole() {
+        eu.policy("standby", ServicePolicy.newBuilder().addStandbyFor("pay"));
+        eu.policy("pay", to("service:standby"));
+
+        for (String service : List.of("pay", "standby")) {
+            ForgetServiceRequest forget = ForgetServiceRequest.newBuilder()
+                    .setNamespace(eu.namespace)
+                    .setService(service)
+                    .build();
+            assertThatThrownBy(() -> eu.discovery().forgetService(forget))
+                    .hasMessageContaining("store service policy " + service + " --unset");
+
+            eu.policy(service, ServicePolicy.newBuilder());
+            eu.discovery().forgetService(forget);
+            assertThat(eu.discovery().resolve(eu.query(service).build()).getKnown())
+                    .isFalse();
+        }
     }
 
     @Test

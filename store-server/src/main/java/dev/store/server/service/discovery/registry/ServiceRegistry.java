@@ -379,20 +379,17 @@ public final class ServiceRegistry {
     }
 
     public CompletableFuture<CommandResult> deleteService(Caller caller, String service) {
-        return records.commitAndAwaitViews(RecordCommand.by(caller)
-                        .whenNoneStartsWith(InstanceKey.instanceRecords(service))
-                        .delete(InstanceKey.serviceRecord(service))
-                        .build())
-                .thenApply(result -> {
-                    if (!result.getTxn().getSucceeded()) {
-                        throw new StoreException(
-                                ErrorCode.SERVICE_IN_USE,
-                                "service: " + service + " has instances (expected: none; deregister them first)");
-                    }
-                    return result;
+        return records.fresh(ReadOptions.getDefaultInstance())
+                .thenCompose(revision -> {
+                    ServiceDeletion.requireNoFailover(view.service(caller.namespace(), service));
+                    return records.commitAndAwaitViews(ServiceDeletion.command(caller, service, revision));
                 })
-                .thenCompose(
-                        result -> deleteOverrides(caller.namespace(), service).thenApply(done -> result));
+                .thenCompose(result -> {
+                    if (!result.getTxn().getSucceeded()) {
+                        throw ServiceDeletion.conflict(service);
+                    }
+                    return deleteOverrides(caller.namespace(), service).thenApply(done -> result);
+                });
     }
 
     /** A job deletes them, because the caller needs only {@code manage} on the service, and these records need {@code write}. */
