@@ -134,6 +134,9 @@ test("behind a proxy with a path prefix, sign-in returns to the page, and leaves
     await shot(page, "sign-in");
     await expectAccessible(page);
     await button(page, "Sign in with web").click();
+    await expect(dialog(page).getByRole("alert")).toContainText("Nothing was sent");
+    await page.getByLabel("Allow insecure plaintext").check();
+    await button(page, "Sign in with web").click();
     await allow(page, "alice");
 
     await expect(page.locator("store-editor")).toContainText("hello");
@@ -146,7 +149,7 @@ test("behind a proxy with a path prefix, sign-in returns to the page, and leaves
     await button(page, "Sign out").click();
     await expect(dialog(page)).toBeVisible();
     expect(provider.revoked).toContain(provider.grants.at(-1));
-    expect(await page.evaluate(() => Object.keys(sessionStorage))).toEqual([]);
+    expect(await page.evaluate(() => Object.keys(sessionStorage))).toEqual(["store.insecure-plaintext /store/api/v1/"]);
 
     const logs = async () => node.stdout + node.stderr + (await readFile(join(directory, "audit.log"), "utf8"));
     await expect.poll(logs).toContain('"event":"login","principal":"idp:web:alice"');

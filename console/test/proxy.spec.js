@@ -87,6 +87,7 @@ test("the console works behind nginx under a path prefix, with live streams and 
     page.on("request", (request) => request.url().startsWith(root) || outside.push(request.url()));
     await page.goto(`${root}#/?ns=${namespace}`);
     await expect(page.getByText("This connection is not encrypted")).toBeVisible();
+    await page.getByLabel("Allow insecure plaintext").check();
     await signInWithToken(page, process.env.STORE_TOKEN);
     await expect(heading(page, "Nothing has changed recently")).toBeVisible();
 

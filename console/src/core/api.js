@@ -15,8 +15,19 @@ const LOCAL_READS =
 /** The methods whose request holds its own credential. */
 const LOGIN_METHODS = /^access\/(login|change-password|\w+-oidc-\w+)$/;
 
+/** The methods whose request or response holds a password or a token. */
+const CREDENTIAL_METHODS = /^access\/(login|change-password|create-token|\w+-oidc-login)$/;
+
+const PLAINTEXT_KEY = `store.insecure-plaintext ${BASE.pathname}`;
+
+/** Whether this tab may send credentials: over HTTPS, to loopback, or because the user has accepted the risk. */
+export const maySendCredentials = new Signal(isSecureContext || sessionStorage.getItem(PLAINTEXT_KEY) !== null);
+maySendCredentials.subscribe((value) =>
+    value ? sessionStorage.setItem(PLAINTEXT_KEY, "true") : sessionStorage.removeItem(PLAINTEXT_KEY),
+);
+
 /** The token of this tab. It is not a cookie, so the browser never attaches it to a request that another site makes. */
-export const token = new Signal(sessionStorage.getItem(TOKEN_KEY) ?? "");
+export const token = new Signal((maySendCredentials.value && sessionStorage.getItem(TOKEN_KEY)) || "");
 token.subscribe((value) => (value ? sessionStorage.setItem(TOKEN_KEY, value) : sessionStorage.removeItem(TOKEN_KEY)));
 
 /** Whether the node responded to the last request. */
@@ -143,6 +154,7 @@ async function send(method, request, options, headers) {
     let mayRenew = true;
     while (user === userChanges.value) {
         const bearer = options.token ?? token.value;
+        if (!maySendCredentials.value) refuseCredentials(method, request, bearer);
         const ambient = ambientCredential.value && !LOGIN_METHODS.test(method);
         const response = await fetchHead(new URL(method, BASE), options.signal, {
             method: "POST",
@@ -177,6 +189,19 @@ async function send(method, request, options, headers) {
     }
     const message = "Nothing was changed, because you signed in as another user. Try again.";
     throw new ApiError({ code: "CANCELLED", reason: "CANCELED", message });
+}
+
+/**
+ * @param {string} method
+ * @param {unknown} request
+ * @param {string} bearer
+ */
+function refuseCredentials(method, request, bearer) {
+    const { password } = /** @type {{password?: string}} */ (request);
+    if (!bearer && !password && !CREDENTIAL_METHODS.test(method)) return;
+    const message =
+        "Nothing was sent, because others on the network could read the password or token. Open the console over HTTPS, or allow insecure plaintext in the sign-in dialog.";
+    throw new ApiError({ code: "INVALID_ARGUMENT", reason: "INVALID_ARGUMENT", message });
 }
 
 /**

@@ -68,10 +68,17 @@ export function signIn({ bearer, renewal, caller }, discard) {
 
 /** Revokes the login token, and clears the page. */
 export async function signOut() {
-    const [, revocation] = await Promise.allSettled([
+    const [logout, revocation] = await Promise.allSettled([
         call("access/logout", {}, { token: token.value }),
         revokeRenewal(),
     ]);
+    // Only a password login can be revoked this way, and a token that the node rejects has already ended.
+    const isLogin = !/^(token:|idp:|anonymous$)/.test(identity.value?.principal ?? "");
+    if (logout.status === "rejected" && isLogin && logout.reason.code !== "UNAUTHENTICATED")
+        sessionStorage.setItem(
+            WARNING_KEY,
+            `This tab is signed out, but the login was not revoked, and stays valid until it expires. To end it now, change your password. Cause: ${logout.reason.message}`,
+        );
     if (revocation.status === "rejected")
         sessionStorage.setItem(
             WARNING_KEY,

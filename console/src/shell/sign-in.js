@@ -1,5 +1,5 @@
 import { html, nothing } from "lit";
-import { expired } from "../core/api.js";
+import { expired, maySendCredentials } from "../core/api.js";
 import { Component } from "../core/element.js";
 import { finishAfterReturn, hasReturned, listProviders, signInAt } from "../core/oidc.js";
 import { renewalFailure } from "../core/renewal.js";
@@ -115,7 +115,7 @@ class SignIn extends Component {
                     ${expired.value ? notice("warning", "Your login has expired. Sign in again to continue where you were.") : nothing}
                     ${expired.value ? errorNotice(renewalFailure()) : nothing}
                     ${signOutWarning ? notice("warning", signOutWarning) : nothing}
-                    ${isSecureContext ? nothing : notice("warning", "This connection is not encrypted. Others on the network can read your credential.")}
+                    ${isSecureContext ? nothing : plaintextChoice()}
                     ${this.providers.map((name) => html`<button type="button" class="primary" @click=${() => this.#signInAt(name)}>Sign in with ${name}</button>`)}
                     ${this.hint ? notice("info", this.hint) : nothing}
                     ${this.providers.length ? html`<p class="alternative">or</p>` : nothing}
@@ -154,6 +154,16 @@ class SignIn extends Component {
             html`A token from <code>store token create</code>, or a JWT from your identity provider.`,
         );
     }
+}
+
+function plaintextChoice() {
+    /** @param {Event} event */
+    const choose = (event) => (maySendCredentials.value = /** @type {HTMLInputElement} */ (event.target).checked);
+    return html`${notice("warning", "This connection is not encrypted, so others on the network could read your credential. Open the console over HTTPS.")}
+        <label class="check"
+            ><input type="checkbox" .checked=${maySendCredentials.value} @change=${choose} />Allow insecure plaintext in
+            this tab</label
+        >`;
 }
 
 /**

@@ -71,6 +71,8 @@ class EditPage extends EntryPart {
         if (!this.draft) {
             this.draft = findDraft(this.namespace, this.key) ?? (head && this.#firstDraft(head));
             this.#labelText = labelLines(this.draft?.content.labels ?? {}).join("\n");
+            // The user has just asked for a secret, which counts for more than an earlier draft under that name.
+            if (this.params.secret && this.draft && !this.draft.content.secret) this.#edit({ secret: true });
         }
         // Another user has made the entry secret, so its draft must leave the browser's storage.
         if (head?.secret && !this.draft?.content.secret) this.#edit({ secret: true });

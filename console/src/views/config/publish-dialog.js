@@ -133,7 +133,8 @@ class Review {
     #setDraft(draft) {
         this.#draft = draft;
         if (this.#becomesSecret) this.#startCanary = false;
-        this.#options.onChange?.(draft);
+        // A secret is replaced, not merged. The editor keeps its old base, so that every review names the version that is lost.
+        if (!(this.#unmerged && draft.base.withheld)) this.#options.onChange?.(draft);
         this.#update();
     }
 
@@ -195,12 +196,15 @@ class Review {
         const fields = fieldConflicts(this.#draft);
         const label = base.version === "0" ? "New entry" : `Changes to version ${base.version}`;
         return html`${this.#concurrentChange(conflicts.length + fields.length)}
-        ${fields.map((conflict) => this.#fieldConflict(conflict))}
-        ${conflicts.length ? conflicts.slice(0, CONFLICTS_SHOWN).map((conflict) => this.#conflict(conflict)) : contentDiff(label, base, content, base.version === "0")}
-        ${this.#lostAccess.map((warning) => notice("warning", warning))}
-        ${base.text.trim() && !content.text.trim() ? notice("warning", "The new content is empty, so subscribers will lose all values.") : nothing}
-        ${base.version !== "0" && sameContent(base, content) ? notice("info", `Version ${base.version} already has this content.`) : nothing}
-        ${reasonFields(this.#options.reason, this.#options.onReason)} ${this.#audience()}`;
+            ${fields.map((conflict) => this.#fieldConflict(conflict))}
+            ${conflicts.length ? conflicts.slice(0, CONFLICTS_SHOWN).map((conflict) => this.#conflict(conflict)) : contentDiff(label, base, content, base.version === "0")}
+            <p class="muted">
+                ${content.secret ? "The content is stored as a secret." : "The content is stored in plain text, not as a secret."}
+            </p>
+            ${this.#lostAccess.map((warning) => notice("warning", warning))}
+            ${base.text.trim() && !content.text.trim() ? notice("warning", "The new content is empty, so subscribers will lose all values.") : nothing}
+            ${base.version !== "0" && sameContent(base, content) ? notice("info", `Version ${base.version} already has this content.`) : nothing}
+            ${reasonFields(this.#options.reason, this.#options.onReason)} ${this.#audience()}`;
     }
 
     /** @param {number} conflicts */
