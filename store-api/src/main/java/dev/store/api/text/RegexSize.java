@@ -148,7 +148,7 @@ final class RegexSize {
             }
             at = named >= 0 ? named + 2 : regex.charAt(at) == '\\' ? escape(at) : at + 1;
         }
-        long length = at - start;
+        long length = (long) at - start;
         classSteps += length * length / 2;
         return at + 1;
     }

@@ -19,7 +19,7 @@ class WorkPoolTest {
     private static int endless() {
         while (true) {
             WorkBudget.spend(1_000);
-            Thread.yield();
+            Thread.onSpinWait();
         }
     }
 

@@ -75,7 +75,7 @@ class AutoCompactionTest {
     @ValueSource(ints = {-30, 30})
     void aWrongClockNeitherHastensNorDelaysTheCompaction(int days) {
         keyspace.putAt(wallMs);
-        wallMs += days * 24 * HOUR;
+        wallMs += days * 24L * HOUR;
         long young = keyspace.putAt(wallMs);
         AutoCompaction job = started();
         pass(Duration.ofMinutes(59));
