@@ -120,6 +120,7 @@ nav:
           - docs/reference/configuration.md
           - docs/reference/apply.md
           - docs/reference/canary-releases.md
+          - docs/reference/harmful-writes.md
           - docs/reference/references.md
           - docs/reference/secrets.md
           - docs/reference/approvals.md

@@ -77,7 +77,7 @@ func (c pickCase) setUp(f *fixture) {
 	}
 	if c.Canary.Policy != "" {
 		rule := &pb.ConfigGrayRule{Labels: c.Canary.Labels}
-		must(f.configs().StartGray(f.ctx, &pb.ConfigStartGrayRequest{Namespace: f.namespace, Draft: policyDraft("s", c.Canary.Policy), Rule: rule}))
+		must(f.configs().StartGray(f.ctx, &pb.ConfigStartGrayRequest{Namespace: f.namespace, Allow: harms, Draft: policyDraft("s", c.Canary.Policy), Rule: rule}))
 	}
 }
 

@@ -66,7 +66,7 @@ func TestFailedResolutionKeepsLastValue(t *testing.T) {
 		subscription, versions := f.subscribe(f.admin, options)
 		await(f, versions)
 		broken := &pb.ConfigDraft{Key: passwordKey, Type: pb.ConfigType_CONFIG_TYPE_YAML, Content: []byte("a: 1"), Secret: true}
-		must(f.configs().StartGray(f.ctx, &pb.ConfigStartGrayRequest{Namespace: f.namespace, Draft: broken, Rule: &pb.ConfigGrayRule{Instances: []string{"i", "j"}}}))
+		must(f.configs().StartGray(f.ctx, &pb.ConfigStartGrayRequest{Namespace: f.namespace, Allow: harms, Draft: broken, Rule: &pb.ConfigGrayRule{Instances: []string{"i", "j"}}}))
 		f.eventually(func() bool { return subscription.Unresolved() != nil })
 		f.is(subscription.Unresolved(), store.ErrPlaceholderUnresolved)
 

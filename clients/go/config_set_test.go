@@ -17,7 +17,7 @@ func acceptSet(context.Context, store.ConfigSet) error { return nil }
 
 // publishAll publishes NAME=CONTENT pairs of the group g together. The entry db is secret.
 func (f *fixture) publishAll(pairs ...string) {
-	request := &pb.ConfigPublishRequest{Namespace: f.namespace}
+	request := &pb.ConfigPublishRequest{Namespace: f.namespace, Allow: harms}
 	for _, pair := range pairs {
 		name, content, _ := strings.Cut(pair, "=")
 		request.Drafts = append(request.Drafts, &pb.ConfigDraft{Key: &pb.ConfigKey{Group: "g", Name: name}, Content: []byte(content), Secret: name == "db"})
@@ -26,7 +26,7 @@ func (f *fixture) publishAll(pairs ...string) {
 }
 
 func (f *fixture) deleteEntry(name string) {
-	must(f.configs().Delete(f.ctx, &pb.ConfigDeleteRequest{Namespace: f.namespace, Deletions: []*pb.ConfigDeletion{{Key: &pb.ConfigKey{Group: "g", Name: name}}}}))
+	must(f.configs().Delete(f.ctx, &pb.ConfigDeleteRequest{Namespace: f.namespace, Allow: harms, Deletions: []*pb.ConfigDeletion{{Key: &pb.ConfigKey{Group: "g", Name: name}}}}))
 }
 
 func describeConfigs(configs []store.Config) string {
@@ -103,7 +103,7 @@ func TestSetWaitsForItsPlaceholders(t *testing.T) {
 		subscription, sets := f.subscribeSet(f.admin, selection, store.ConfigOptions{InstanceID: "i", Resolve: true})
 		f.equal(await(f, sets), "a=1 n=one | a=1 n=one")
 		broken := &pb.ConfigDraft{Key: passwordKey, Type: pb.ConfigType_CONFIG_TYPE_YAML, Content: []byte("a: 1"), Secret: true}
-		must(f.configs().StartGray(f.ctx, &pb.ConfigStartGrayRequest{Namespace: f.namespace, Draft: broken, Rule: &pb.ConfigGrayRule{Instances: []string{"i"}}}))
+		must(f.configs().StartGray(f.ctx, &pb.ConfigStartGrayRequest{Namespace: f.namespace, Allow: harms, Draft: broken, Rule: &pb.ConfigGrayRule{Instances: []string{"i"}}}))
 		f.eventually(func() bool { return subscription.Unresolved() != nil })
 		f.publishAll("a=2")
 		must(f.configs().AbortGray(f.ctx, &pb.ConfigEndGrayRequest{Namespace: f.namespace, Key: passwordKey}))

@@ -17,12 +17,15 @@ import (
 	pb "store.dev/store/storev1"
 )
 
+// harms are what the writes of these tests may do, to show how subscribers cope with them.
+var harms = []string{"broken-references", "empty-content", "lost-protection", "lost-readers"}
+
 var entryKey = &pb.ConfigKey{Group: "g", Name: "n"}
 
 func (f *fixture) configs() pb.ConfigClient { return pb.NewConfigClient(f.admin.Conn()) }
 
 func (f *fixture) publishDraft(draft *pb.ConfigDraft) {
-	must(f.configs().Publish(f.ctx, &pb.ConfigPublishRequest{Namespace: f.namespace, Drafts: []*pb.ConfigDraft{draft}}))
+	must(f.configs().Publish(f.ctx, &pb.ConfigPublishRequest{Namespace: f.namespace, Allow: harms, Drafts: []*pb.ConfigDraft{draft}}))
 }
 
 func (f *fixture) publish(content string) {
@@ -98,7 +101,7 @@ func TestConfigResumesAndAcknowledgesAgain(t *testing.T) {
 		f.eventually(func() bool { return len(f.receipts()) == 0 })
 		p.inject(nil)
 		f.awaitReceipt(3, 3, "")
-		must(f.configs().Delete(f.ctx, &pb.ConfigDeleteRequest{Namespace: f.namespace, Deletions: []*pb.ConfigDeletion{{Key: entryKey}}}))
+		must(f.configs().Delete(f.ctx, &pb.ConfigDeleteRequest{Namespace: f.namespace, Allow: harms, Deletions: []*pb.ConfigDeletion{{Key: entryKey}}}))
 		f.equal(await(f, versions).Deleted, true)
 		f.eventually(func() bool {
 			_, exists := subscription.Current()
@@ -221,7 +224,7 @@ func TestRestartKeepsVersionBeforeRejectedDeletion(t *testing.T) {
 		apply := func(_ context.Context, config store.Config) error { return config.Decode(&struct{}{}) }
 		must(f.admin.SubscribeConfig(f.ctx, "g", "n", options, apply)).Close()
 		deletions := []*pb.ConfigDeletion{{Key: &pb.ConfigKey{Group: "g", Name: "n"}}}
-		must(pb.NewConfigClient(f.admin.Conn()).Delete(f.ctx, &pb.ConfigDeleteRequest{Namespace: f.namespace, Deletions: deletions}))
+		must(pb.NewConfigClient(f.admin.Conn()).Delete(f.ctx, &pb.ConfigDeleteRequest{Namespace: f.namespace, Allow: harms, Deletions: deletions}))
 		current, _ := must(f.admin.SubscribeConfig(f.ctx, "g", "n", options, apply)).Current()
 		f.equal(current.Content(), "{}")
 	})

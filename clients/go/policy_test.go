@@ -40,7 +40,7 @@ func TestPicksFollowPolicyAndListDoesNot(t *testing.T) {
 		f.equal(hasShares(service, onlyOld), true)
 		f.applyPolicy("routes: [{target: {service: t}}]")
 		f.awaitShares(service, map[string]float64{"c:80": 100})
-		must(f.configs().Delete(f.ctx, &pb.ConfigDeleteRequest{Namespace: f.namespace, Deletions: []*pb.ConfigDeletion{{Key: policyDraft("s", "").Key}}}))
+		must(f.configs().Delete(f.ctx, &pb.ConfigDeleteRequest{Namespace: f.namespace, Allow: harms, Deletions: []*pb.ConfigDeletion{{Key: policyDraft("s", "").Key}}}))
 		f.awaitShares(service, map[string]float64{"a:80": 50, "b:80": 50})
 	})
 }

@@ -45,7 +45,8 @@ test("an edit becomes a request, which another user approves after seeing its di
     stored,
 }, info) => {
     const [alice, bob] = [await user("alice", "write"), await user("bob", "write", "approve")];
-    await call("config/publish", { namespace, drafts: [draft("min: 1\nmax: 100\n")] });
+    const urls = draft("shop: a", { key: { group: "shared", name: "urls" } });
+    await call("config/publish", { namespace, drafts: [draft("min: 1\nmax: 100\n"), urls] });
     await open("approvals", { tab: "rules" });
     await button(page, "Require approval").click();
     await page.getByRole("textbox", { name: "Group" }).fill("shop");
@@ -59,6 +60,8 @@ test("an edit becomes a request, which another user approves after seeing its di
     await page.getByRole("dialog").getByLabel("Reason").fill(HOSTILE);
     await expect(page.getByRole("dialog")).toContainText("Approval is required");
     await button(page.getByRole("dialog"), "Publish").click();
+    await expect(dialog(page, "Make a harmful change?")).toContainText("a new reference was not checked");
+    await button(page, "Change anyway").click();
     await expect(dialog(page, "Approval required")).toBeVisible();
     await expect(page.getByLabel("This is an emergency")).toBeHidden();
     await page.screenshot({ path: info.outputPath("required.png") });
@@ -76,7 +79,7 @@ test("an edit becomes a request, which another user approves after seeing its di
     await link(page, "Request 1").click();
     await expect(page.locator("store-diff .removed")).toHaveText(/2\s*−\s*max: 100/);
     await expect(page.locator("store-diff .added").first()).toHaveText(/2\s*\+\s*max: 250/);
-    await expect(page.getByText("a placeholder into group shared")).toBeVisible();
+    await expect(page.getByText("starts to use shared/urls")).toBeVisible();
     await page.screenshot({ path: info.outputPath("request.png") });
     await expectAccessible(page);
     await button(page, "Approve").click();
@@ -101,6 +104,25 @@ test("an edit becomes a request, which another user approves after seeing its di
     await page.screenshot({ path: info.outputPath("secrets.png") });
     await button(page, "Hide").click();
     await expect(page.locator("body")).not.toContainText("hunter2");
+});
+
+test("the steps of an approved canary release take effect at once, and say so", async ({
+    page,
+    open,
+    namespace,
+    user,
+}) => {
+    await call("review/set-rule", { namespace, group: "shop" });
+    const change = { start_gray: { draft: draft("max: 1\n"), rule: { percent: 10 } } };
+    await call("review/submit", { namespace, change }, { token: await user("alice", "write") });
+    await call("review/approve", { namespace, id: "1" });
+
+    await open("config", { entry, tab: "rollout" });
+    for (const step of ["Change rule", "Promote"]) {
+        await button(page, step).click();
+        await expect(page.getByRole("dialog")).toContainText("This takes effect at once");
+        await button(page, "Cancel").click();
+    }
 });
 
 test("an override shows in the history, and makes an open request stale", async ({

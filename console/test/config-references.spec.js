@@ -6,7 +6,7 @@ function draft(path, content) {
     return { key: { group, name }, type: "CONFIG_TYPE_YAML", content: base64(content) };
 }
 
-test("an entry shows its users, a rollback names those that it breaks, and a rule can cover them", async ({
+test("an entry shows its users, a rollback asks before it breaks them, and a rule covers them", async ({
     page,
     open,
     namespace,
@@ -37,14 +37,14 @@ test("an entry shows its users, a rollback names those that it breaks, and a rul
     await button(page, "Roll back to version 1").click();
     await page.getByRole("dialog").getByLabel("Reason").fill("back");
     await button(page.getByRole("dialog"), "Roll back").click();
-    await expect(page.getByRole("dialog", { name: "The change has broken references" })).toContainText(
-        "pay/app cannot be resolved",
-    );
+    const question = page.getByRole("dialog", { name: "Make a harmful change?" });
+    await expect(question).toContainText("pay/app cannot be resolved");
+    await button(question, "Change anyway").click();
+    await expect(page.getByText("Published version 1 again")).toBeVisible();
 
     await open("approvals", { tab: "rules" });
     await button(page, "Require approval").click();
     await page.getByRole("textbox", { name: "Group" }).fill("pay");
-    await page.getByRole("checkbox", { name: /placeholders/ }).check();
     await button(page.getByRole("dialog"), "Require approval").click();
     await expect(page.getByRole("cell", { name: "Covered", exact: true })).toBeVisible();
     await open("config", { entry: "shared/db" });

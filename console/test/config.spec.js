@@ -129,13 +129,40 @@ test("history compares any two versions, rolls back, and restores a deleted entr
     await publish('a: "$${shop/limits.yaml}"', "", { key: { group: "app", name: "escaped.yaml" } });
     await button(page, "Delete").click();
     await expect(page.getByRole("dialog")).toContainText("This entry is used by app/uses.yaml.");
-    await confirm(page, "Delete", "unused");
+    await page.getByRole("dialog").getByLabel("Reason").fill("unused");
+    await button(page.getByRole("dialog"), "Delete").click();
+    await button(page, "Change anyway").click();
     await expect(page.getByRole("row", { name: /Version 5/ })).toContainText("Deletion");
     await expect(stored()).rejects.toThrow("CONFIG_NOT_FOUND");
     await button(page, "Restore version 2").click();
     await confirm(page, "Restore", "still used");
     await expect(page.getByRole("row", { name: /Version 6/ })).toContainText("Current");
     expect(await stored()).toBe("max: 2\n");
+});
+
+test("a rejection outlasts its subscriber, and stops the promotion", async ({ page, open, namespace, publish }) => {
+    await publish("max: 1\n");
+    const draft = { key, type: "CONFIG_TYPE_YAML", content: base64("max: many\n") };
+    await call("config/start-gray", { namespace, draft, rule: { percent: 100 } });
+    const subscriber = spawnCli("config", "watch", entry, "-n", namespace, "--timeout", "60s", "--as", "shop-1");
+    try {
+        await open("config", { entry, tab: "rollout" });
+        await expect(page.getByRole("row", { name: /shop-1/ })).toContainText("Up to date");
+        await call("config/acknowledge", {
+            namespace,
+            instance_id: "shop-1",
+            ack: { key, version: "2", failure: "no" },
+        });
+    } finally {
+        subscriber.kill();
+    }
+
+    await expect(page.getByText("No subscribers")).toBeVisible();
+    await expect(page.getByText("Rejected by shop-1.")).toBeVisible();
+    await button(page, "Promote").click();
+    await page.getByRole("dialog").getByLabel("Reason").fill("ship it");
+    await button(page.getByRole("dialog"), "Promote").click();
+    await expect(page.getByRole("dialog", { name: "Make a harmful change?" })).toContainText("rejected by shop-1");
 });
 
 test("a canary release reaches a real subscriber, and is aborted or promoted", async ({
@@ -156,6 +183,7 @@ test("a canary release reaches a real subscriber, and is aborted or promoted", a
         await page.getByLabel("Some subscribers first").check();
         await page.getByRole("dialog").getByLabel("Labels").fill(labels);
         await page.getByLabel("Abort automatically").fill("2");
+        await page.getByLabel("Count only these principals").fill("token:admin");
         await confirm(page, "Start canary release", "try it");
     };
     try {
@@ -268,14 +296,14 @@ test("removing the protection of a service needs a confirmation", async ({ page,
     await button(page, "Review and publish").click();
     await confirm(page, "Publish", "shorter timeout");
 
-    const question = page.getByRole("dialog", { name: "Remove protection?" });
+    const question = page.getByRole("dialog", { name: "Make a harmful change?" });
     await expect(question).toContainText("tls is removed");
     await button(question, "Cancel").click();
     await expect(page.getByText("Nothing was changed.")).toBeVisible();
     expect((await call("config/get", { namespace, key: policy })).entry.version).toBe("1");
 
     await button(page, "Publish").click();
-    await button(question, "Remove protection").click();
+    await button(question, "Change anyway").click();
     await expect(page.locator(".facts")).toContainText("shorter timeout");
 });
 

@@ -1210,13 +1210,24 @@ type ConfigPublishRequest struct {
 	Comment string `protobuf:"bytes,5,opt,name=comment,proto3" json:"comment,omitempty"`
 	// Creates a new version even if an entry is unchanged.
 	Force bool `protobuf:"varint,6,opt,name=force,proto3" json:"force,omitempty"`
-	// Validates the request and returns the diffs, without changing anything.
+	// Validates the request and returns the diffs, without changing anything. It fails if the write would.
 	DryRun bool `protobuf:"varint,7,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
 	// Accepts gateways whose target services do not exist yet. An import needs this, because an export holds no services.
 	AllowUnknownServices bool `protobuf:"varint,8,opt,name=allow_unknown_services,json=allowUnknownServices,proto3" json:"allow_unknown_services,omitempty"`
-	// Refuses a change that removes TLS, authorization or a JWT check from a traffic policy or a gateway, instead of
-	// warning about it. The error is SCHEMA_VIOLATED, with "protection removed" as its detail `reason`.
+	// Has no effect, because a change that removes protection is refused unless `allow` permits it.
 	KeepProtection bool `protobuf:"varint,9,opt,name=keep_protection,json=keepProtection,proto3" json:"keep_protection,omitempty"`
+	// The harms that the write may do. A write that would do another one fails with FAILED_PRECONDITION/UNSAFE_CHANGE, or
+	// with PLACEHOLDER_UNRESOLVED if it breaks a reference. The detail `allow` of that error has the names of its harms,
+	// separated by commas. A write that sets this field is audited.
+	//
+	//  * lost-protection: a traffic policy or a gateway loses TLS, authorization or a JWT check.
+	//  * empty-content: content without any value replaces content that has values.
+	//  * broken-references: an entry can no longer be resolved.
+	//  * rejected-version: a canary version that was rejected, aborted or replaced reaches more subscribers.
+	//  * lost-readers: a user or token can no longer read an entry, because it becomes secret or starts to use a secret.
+	//  * unreviewed-references: an entry that needs approval takes a value that nobody has approved.
+	//  * unchecked: the write cannot be checked, because the caller may not read an entry that the check needs.
+	Allow []string `protobuf:"bytes,16,rep,name=allow,proto3" json:"allow,omitempty"`
 	// The reason for an emergency override, at most 1024 characters. If set, the write is made although a rule requires
 	// approval (store.v1.Review). That needs the action OVERRIDE, is audited, and shows in the history.
 	OverrideReason string `protobuf:"bytes,15,opt,name=override_reason,json=overrideReason,proto3" json:"override_reason,omitempty"`
@@ -1320,6 +1331,13 @@ func (x *ConfigPublishRequest) GetKeepProtection() bool {
 	return false
 }
 
+func (x *ConfigPublishRequest) GetAllow() []string {
+	if x != nil {
+		return x.Allow
+	}
+	return nil
+}
+
 func (x *ConfigPublishRequest) GetOverrideReason() string {
 	if x != nil {
 		return x.OverrideReason
@@ -1420,8 +1438,7 @@ type ConfigPublishResponse struct {
 	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
 	// In the order of the request.
 	Outcomes []*ConfigOutcome `protobuf:"bytes,2,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
-	// Warnings about the protection that the change removes, and about content that satisfies its schema but that a
-	// Spring application would read differently.
+	// The harms that the request has allowed, and warnings about content that an application may misread.
 	Warnings      []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -2275,8 +2292,10 @@ type ConfigReferencesResponse struct {
 	Problem string `protobuf:"bytes,7,opt,name=problem,proto3" json:"problem,omitempty"`
 	// Whether an approval rule covers the entry, by its group or through a reference.
 	NeedsApproval bool `protobuf:"varint,8,opt,name=needs_approval,json=needsApproval,proto3" json:"needs_approval,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	// Whether the entry's canary version was approved, so that its promotion and a change of its rule need no approval.
+	CanaryApproved bool `protobuf:"varint,9,opt,name=canary_approved,json=canaryApproved,proto3" json:"canary_approved,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *ConfigReferencesResponse) Reset() {
@@ -2361,6 +2380,13 @@ func (x *ConfigReferencesResponse) GetProblem() string {
 func (x *ConfigReferencesResponse) GetNeedsApproval() bool {
 	if x != nil {
 		return x.NeedsApproval
+	}
+	return false
+}
+
+func (x *ConfigReferencesResponse) GetCanaryApproved() bool {
+	if x != nil {
+		return x.CanaryApproved
 	}
 	return false
 }
@@ -2993,8 +3019,10 @@ type ConfigDeleteRequest struct {
 	KeepProtection bool `protobuf:"varint,6,opt,name=keep_protection,json=keepProtection,proto3" json:"keep_protection,omitempty"`
 	// As in ConfigPublishRequest.
 	OverrideReason string `protobuf:"bytes,15,opt,name=override_reason,json=overrideReason,proto3" json:"override_reason,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// As in ConfigPublishRequest.
+	Allow         []string `protobuf:"bytes,16,rep,name=allow,proto3" json:"allow,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigDeleteRequest) Reset() {
@@ -3076,6 +3104,13 @@ func (x *ConfigDeleteRequest) GetOverrideReason() string {
 	return ""
 }
 
+func (x *ConfigDeleteRequest) GetAllow() []string {
+	if x != nil {
+		return x.Allow
+	}
+	return nil
+}
+
 type ConfigDeletion struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Key   *ConfigKey             `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
@@ -3134,7 +3169,7 @@ type ConfigDeleteResponse struct {
 	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
 	// In the order of the request; `version` is that of the deletion.
 	Outcomes []*ConfigOutcome `protobuf:"bytes,2,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
-	// Warnings about the protection that the deletion removes.
+	// The harms that the request has allowed.
 	Warnings      []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -3319,7 +3354,7 @@ type ConfigPlanRequest struct {
 	Mode   ConfigPlanRequest_Mode `protobuf:"varint,8,opt,name=mode,proto3,enum=store.v1.ConfigPlanRequest_Mode" json:"mode,omitempty"`
 	// Also deletes the entries and schemas that the source lacks.
 	Prune bool `protobuf:"varint,9,opt,name=prune,proto3" json:"prune,omitempty"`
-	// Warns about broken references instead of failing.
+	// The same as "broken-references" in `allow`.
 	Force bool `protobuf:"varint,10,opt,name=force,proto3" json:"force,omitempty"`
 	// Plans every step for a change request, even where no rule requires one.
 	Request bool `protobuf:"varint,11,opt,name=request,proto3" json:"request,omitempty"`
@@ -3327,8 +3362,10 @@ type ConfigPlanRequest struct {
 	Override bool `protobuf:"varint,12,opt,name=override,proto3" json:"override,omitempty"`
 	// As in ConfigApplyRequest.
 	AllowUnresolved bool `protobuf:"varint,13,opt,name=allow_unresolved,json=allowUnresolved,proto3" json:"allow_unresolved,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// As in ConfigPublishRequest.
+	Allow         []string `protobuf:"bytes,16,rep,name=allow,proto3" json:"allow,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigPlanRequest) Reset() {
@@ -3450,6 +3487,13 @@ func (x *ConfigPlanRequest) GetAllowUnresolved() bool {
 		return x.AllowUnresolved
 	}
 	return false
+}
+
+func (x *ConfigPlanRequest) GetAllow() []string {
+	if x != nil {
+		return x.Allow
+	}
+	return nil
 }
 
 type ConfigPlanResponse struct {
@@ -3788,15 +3832,17 @@ type ConfigApplyRequest struct {
 	Schemas   []*ConfigSchemaChange `protobuf:"bytes,5,rep,name=schemas,proto3" json:"schemas,omitempty"`
 	Author    string                `protobuf:"bytes,6,opt,name=author,proto3" json:"author,omitempty"`
 	Comment   string                `protobuf:"bytes,7,opt,name=comment,proto3" json:"comment,omitempty"`
-	// Warns about broken references instead of failing.
+	// The same as "broken-references" in `allow`.
 	Force bool `protobuf:"varint,8,opt,name=force,proto3" json:"force,omitempty"`
 	// Only warns about the broken references of new entries. An import needs this, because an export can hold such entries.
 	AllowUnresolved bool `protobuf:"varint,10,opt,name=allow_unresolved,json=allowUnresolved,proto3" json:"allow_unresolved,omitempty"`
 	// As in ConfigPublishRequest.
 	KeepProtection bool   `protobuf:"varint,9,opt,name=keep_protection,json=keepProtection,proto3" json:"keep_protection,omitempty"`
 	OverrideReason string `protobuf:"bytes,15,opt,name=override_reason,json=overrideReason,proto3" json:"override_reason,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// As in ConfigPublishRequest.
+	Allow         []string `protobuf:"bytes,16,rep,name=allow,proto3" json:"allow,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigApplyRequest) Reset() {
@@ -3904,6 +3950,13 @@ func (x *ConfigApplyRequest) GetOverrideReason() string {
 		return x.OverrideReason
 	}
 	return ""
+}
+
+func (x *ConfigApplyRequest) GetAllow() []string {
+	if x != nil {
+		return x.Allow
+	}
+	return nil
 }
 
 // Attaches, replaces or detaches a schema.
@@ -4586,8 +4639,10 @@ type ConfigRollbackRequest struct {
 	KeepProtection bool `protobuf:"varint,8,opt,name=keep_protection,json=keepProtection,proto3" json:"keep_protection,omitempty"`
 	// As in ConfigPublishRequest.
 	OverrideReason string `protobuf:"bytes,15,opt,name=override_reason,json=overrideReason,proto3" json:"override_reason,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// As in ConfigPublishRequest.
+	Allow         []string `protobuf:"bytes,16,rep,name=allow,proto3" json:"allow,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigRollbackRequest) Reset() {
@@ -4681,6 +4736,13 @@ func (x *ConfigRollbackRequest) GetOverrideReason() string {
 		return x.OverrideReason
 	}
 	return ""
+}
+
+func (x *ConfigRollbackRequest) GetAllow() []string {
+	if x != nil {
+		return x.Allow
+	}
+	return nil
 }
 
 // The retention policy for versions. The newest version and the canary version of an existing entry are always retained.
@@ -5056,6 +5118,8 @@ type ConfigSetSchemaRequest struct {
 	DryRun bool `protobuf:"varint,9,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
 	// As in ConfigPublishRequest.
 	OverrideReason string `protobuf:"bytes,15,opt,name=override_reason,json=overrideReason,proto3" json:"override_reason,omitempty"`
+	// As in ConfigPublishRequest.
+	Allow []string `protobuf:"bytes,16,rep,name=allow,proto3" json:"allow,omitempty"`
 	// Compare-and-swap: the revision that the attached schema must have, or 0 if there must be none. A mismatch fails
 	// with ABORTED/VERSION_CONFLICT. If absent, any schema is replaced.
 	ExpectedRevision *int64 `protobuf:"varint,20,opt,name=expected_revision,json=expectedRevision,proto3,oneof" json:"expected_revision,omitempty"`
@@ -5163,6 +5227,13 @@ func (x *ConfigSetSchemaRequest) GetOverrideReason() string {
 	return ""
 }
 
+func (x *ConfigSetSchemaRequest) GetAllow() []string {
+	if x != nil {
+		return x.Allow
+	}
+	return nil
+}
+
 func (x *ConfigSetSchemaRequest) GetExpectedRevision() int64 {
 	if x != nil && x.ExpectedRevision != nil {
 		return *x.ExpectedRevision
@@ -5175,8 +5246,7 @@ type ConfigSetSchemaResponse struct {
 	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
 	// Dry run only: the first 100 violations in existing content.
 	Violations []*ConfigViolation `protobuf:"bytes,2,rep,name=violations,proto3" json:"violations,omitempty"`
-	// Warnings about the protection that the change removes, and about content that satisfies its schema but that a
-	// Spring application would read differently.
+	// The harms that the request has allowed, and warnings about content that an application may misread.
 	Warnings      []string `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -5573,7 +5643,8 @@ type ConfigGray struct {
 	// The instances that have rejected the version, by id, or by address if they have no id. Without `auto_abort`, only
 	// the first ones are recorded.
 	RejectedBy []string `protobuf:"bytes,9,rep,name=rejected_by,json=rejectedBy,proto3" json:"rejected_by,omitempty"`
-	// Only the rejections of these principals are recorded; empty means all.
+	// Only the rejections of these principals are recorded; empty means all. While access control is enforced, a release
+	// without principals does not abort by itself.
 	RejectionsFrom []string `protobuf:"bytes,10,rep,name=rejections_from,json=rejectionsFrom,proto3" json:"rejections_from,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -5701,13 +5772,16 @@ type ConfigStartGrayRequest struct {
 	AutoAbort *int32 `protobuf:"varint,10,opt,name=auto_abort,json=autoAbort,proto3,oneof" json:"auto_abort,omitempty"`
 	// Records and counts only the rejections of these principals, such as `token:pay`; at most 100. Needs a draft. If
 	// empty, an active canary release keeps its setting, and a new one counts every principal that may read the entry.
+	// While access control is enforced, `auto_abort` needs at least one principal.
 	RejectionsFrom []string `protobuf:"bytes,11,rep,name=rejections_from,json=rejectionsFrom,proto3" json:"rejections_from,omitempty"`
 	// As in ConfigPublishRequest.
 	KeepProtection bool `protobuf:"varint,9,opt,name=keep_protection,json=keepProtection,proto3" json:"keep_protection,omitempty"`
 	// As in ConfigPublishRequest.
 	OverrideReason string `protobuf:"bytes,15,opt,name=override_reason,json=overrideReason,proto3" json:"override_reason,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// As in ConfigPublishRequest.
+	Allow         []string `protobuf:"bytes,16,rep,name=allow,proto3" json:"allow,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigStartGrayRequest) Reset() {
@@ -5824,6 +5898,13 @@ func (x *ConfigStartGrayRequest) GetOverrideReason() string {
 	return ""
 }
 
+func (x *ConfigStartGrayRequest) GetAllow() []string {
+	if x != nil {
+		return x.Allow
+	}
+	return nil
+}
+
 type ConfigEndGrayRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Namespace; empty means "default".
@@ -5839,8 +5920,10 @@ type ConfigEndGrayRequest struct {
 	KeepProtection bool `protobuf:"varint,7,opt,name=keep_protection,json=keepProtection,proto3" json:"keep_protection,omitempty"`
 	// As in ConfigPublishRequest.
 	OverrideReason string `protobuf:"bytes,15,opt,name=override_reason,json=overrideReason,proto3" json:"override_reason,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// As in ConfigPublishRequest.
+	Allow         []string `protobuf:"bytes,16,rep,name=allow,proto3" json:"allow,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigEndGrayRequest) Reset() {
@@ -5929,6 +6012,13 @@ func (x *ConfigEndGrayRequest) GetOverrideReason() string {
 	return ""
 }
 
+func (x *ConfigEndGrayRequest) GetAllow() []string {
+	if x != nil {
+		return x.Allow
+	}
+	return nil
+}
+
 type ConfigGrayResponse struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
@@ -5936,8 +6026,7 @@ type ConfigGrayResponse struct {
 	Version int64 `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
 	// Number of the newest version afterwards; 0 if the entry does not exist.
 	NewestVersion int64 `protobuf:"varint,3,opt,name=newest_version,json=newestVersion,proto3" json:"newest_version,omitempty"`
-	// Warnings about the protection that the change removes, and about content that satisfies its schema but that a
-	// Spring application would read differently.
+	// The harms that the request has allowed, and warnings about content that an application may misread.
 	Warnings      []string `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7240,7 +7329,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\x13\n" +
 	"\x11_expected_versionB\x0e\n" +
-	"\f_secret_type\"\xd5\x03\n" +
+	"\f_secret_type\"\xeb\x03\n" +
 	"\x14ConfigPublishRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x12-\n" +
@@ -7250,7 +7339,8 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x05force\x18\x06 \x01(\bR\x05force\x12\x17\n" +
 	"\adry_run\x18\a \x01(\bR\x06dryRun\x124\n" +
 	"\x16allow_unknown_services\x18\b \x01(\bR\x14allowUnknownServices\x12'\n" +
-	"\x0fkeep_protection\x18\t \x01(\bR\x0ekeepProtection\x12'\n" +
+	"\x0fkeep_protection\x18\t \x01(\bR\x0ekeepProtection\x12\x14\n" +
+	"\x05allow\x18\x10 \x03(\tR\x05allow\x12'\n" +
 	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReason\x12?\n" +
 	"\x0fassumed_schemas\x18\x14 \x03(\v2\x16.store.v1.ConfigSchemaR\x0eassumedSchemasB\f\n" +
 	"\n" +
@@ -7334,7 +7424,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x17ConfigReferencesRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12)\n" +
 	"\x04read\x18\x02 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\x12%\n" +
-	"\x03key\x18\x03 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\"\xc7\x02\n" +
+	"\x03key\x18\x03 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\"\xf0\x02\n" +
 	"\x18ConfigReferencesResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12-\n" +
 	"\x04uses\x18\x02 \x03(\v2\x19.store.v1.ConfigReferenceR\x04uses\x12#\n" +
@@ -7343,7 +7433,8 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\fhidden_users\x18\x05 \x01(\x05R\vhiddenUsers\x12\x12\n" +
 	"\x04more\x18\x06 \x01(\bR\x04more\x12\x18\n" +
 	"\aproblem\x18\a \x01(\tR\aproblem\x12%\n" +
-	"\x0eneeds_approval\x18\b \x01(\bR\rneedsApproval\"\x96\x01\n" +
+	"\x0eneeds_approval\x18\b \x01(\bR\rneedsApproval\x12'\n" +
+	"\x0fcanary_approved\x18\t \x01(\bR\x0ecanaryApproved\"\x96\x01\n" +
 	"\x0fConfigReference\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12#\n" +
@@ -7394,7 +7485,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x03R\aversion\x12\x12\n" +
 	"\x04line\x18\x03 \x01(\x05R\x04line\x12\x12\n" +
-	"\x04text\x18\x04 \x01(\tR\x04text\"\xb7\x02\n" +
+	"\x04text\x18\x04 \x01(\tR\x04text\"\xcd\x02\n" +
 	"\x13ConfigDeleteRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x126\n" +
@@ -7402,7 +7493,8 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x06author\x18\x04 \x01(\tR\x06author\x12\x18\n" +
 	"\acomment\x18\x05 \x01(\tR\acomment\x12'\n" +
 	"\x0fkeep_protection\x18\x06 \x01(\bR\x0ekeepProtection\x12'\n" +
-	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReasonB\f\n" +
+	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReason\x12\x14\n" +
+	"\x05allow\x18\x10 \x03(\tR\x05allowB\f\n" +
 	"\n" +
 	"_operation\"|\n" +
 	"\x0eConfigDeletion\x12%\n" +
@@ -7422,7 +7514,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x10selected_entries\x18\x06 \x03(\v2\x13.store.v1.ConfigKeyR\x0fselectedEntries\x128\n" +
 	"\rnamed_secrets\x18\a \x03(\v2\x13.store.v1.ConfigKeyR\fnamedSecrets\x12\x1f\n" +
 	"\vdrafts_only\x18\b \x01(\bR\n" +
-	"draftsOnly\"\xee\x03\n" +
+	"draftsOnly\"\x84\x04\n" +
 	"\x11ConfigPlanRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1b\n" +
 	"\tupload_id\x18\x02 \x01(\tR\buploadId\x12\x14\n" +
@@ -7437,7 +7529,8 @@ const file_store_v1_config_proto_rawDesc = "" +
 	" \x01(\bR\x05force\x12\x18\n" +
 	"\arequest\x18\v \x01(\bR\arequest\x12\x1a\n" +
 	"\boverride\x18\f \x01(\bR\boverride\x12)\n" +
-	"\x10allow_unresolved\x18\r \x01(\bR\x0fallowUnresolved\"@\n" +
+	"\x10allow_unresolved\x18\r \x01(\bR\x0fallowUnresolved\x12\x14\n" +
+	"\x05allow\x18\x10 \x03(\tR\x05allow\"@\n" +
 	"\x04Mode\x12\x14\n" +
 	"\x10MODE_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fMODE_DRY_RUN\x10\x01\x12\x10\n" +
@@ -7481,7 +7574,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\f_detach_step\"M\n" +
 	"\x0eConfigPlanStep\x12%\n" +
 	"\x0eneeds_approval\x18\x01 \x01(\bR\rneedsApproval\x12\x14\n" +
-	"\x05waits\x18\x02 \x01(\bR\x05waits\"\xde\x03\n" +
+	"\x05waits\x18\x02 \x01(\bR\x05waits\"\xf4\x03\n" +
 	"\x12ConfigApplyRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x12-\n" +
@@ -7494,7 +7587,8 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x10allow_unresolved\x18\n" +
 	" \x01(\bR\x0fallowUnresolved\x12'\n" +
 	"\x0fkeep_protection\x18\t \x01(\bR\x0ekeepProtection\x12'\n" +
-	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReasonB\f\n" +
+	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReason\x12\x14\n" +
+	"\x05allow\x18\x10 \x03(\tR\x05allowB\f\n" +
 	"\n" +
 	"_operation\"\x9e\x01\n" +
 	"\x12ConfigSchemaChange\x12\x14\n" +
@@ -7559,7 +7653,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\ffrom_version\x18\x05 \x01(\x03R\vfromVersion\x12\x1d\n" +
 	"\n" +
 	"to_version\x18\x06 \x01(\x03R\ttoVersion\x12\x16\n" +
-	"\x06masked\x18\a \x01(\bR\x06masked\"\x8c\x03\n" +
+	"\x06masked\x18\a \x01(\bR\x06masked\"\xa2\x03\n" +
 	"\x15ConfigRollbackRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x12%\n" +
@@ -7570,7 +7664,8 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x06author\x18\x06 \x01(\tR\x06author\x12\x18\n" +
 	"\acomment\x18\a \x01(\tR\acomment\x12'\n" +
 	"\x0fkeep_protection\x18\b \x01(\bR\x0ekeepProtection\x12'\n" +
-	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReasonB\f\n" +
+	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReason\x12\x14\n" +
+	"\x05allow\x18\x10 \x03(\tR\x05allowB\f\n" +
 	"\n" +
 	"_operationB\x13\n" +
 	"\x11_expected_version\"R\n" +
@@ -7603,7 +7698,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x03key\x18\x01 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x03R\aversion\x12\x12\n" +
 	"\x04path\x18\x03 \x01(\tR\x04path\x12\x16\n" +
-	"\x06reason\x18\x04 \x01(\tR\x06reason\"\x92\x03\n" +
+	"\x06reason\x18\x04 \x01(\tR\x06reason\"\xa8\x03\n" +
 	"\x16ConfigSetSchemaRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x12\x14\n" +
@@ -7614,7 +7709,8 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\acomment\x18\a \x01(\tR\acomment\x12\x14\n" +
 	"\x05force\x18\b \x01(\bR\x05force\x12\x17\n" +
 	"\adry_run\x18\t \x01(\bR\x06dryRun\x12'\n" +
-	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReason\x120\n" +
+	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReason\x12\x14\n" +
+	"\x05allow\x18\x10 \x03(\tR\x05allow\x120\n" +
 	"\x11expected_revision\x18\x14 \x01(\x03H\x01R\x10expectedRevision\x88\x01\x01B\f\n" +
 	"\n" +
 	"_operationB\x14\n" +
@@ -7666,7 +7762,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\vrejected_by\x18\t \x03(\tR\n" +
 	"rejectedBy\x12'\n" +
 	"\x0frejections_from\x18\n" +
-	" \x03(\tR\x0erejectionsFrom\"\xd0\x04\n" +
+	" \x03(\tR\x0erejectionsFrom\"\xe6\x04\n" +
 	"\x16ConfigStartGrayRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x120\n" +
@@ -7681,13 +7777,14 @@ const file_store_v1_config_proto_rawDesc = "" +
 	" \x01(\x05H\x04R\tautoAbort\x88\x01\x01\x12'\n" +
 	"\x0frejections_from\x18\v \x03(\tR\x0erejectionsFrom\x12'\n" +
 	"\x0fkeep_protection\x18\t \x01(\bR\x0ekeepProtection\x12'\n" +
-	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReasonB\f\n" +
+	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReason\x12\x14\n" +
+	"\x05allow\x18\x10 \x03(\tR\x05allowB\f\n" +
 	"\n" +
 	"_operationB\b\n" +
 	"\x06_draftB\a\n" +
 	"\x05_ruleB\x18\n" +
 	"\x16_expected_gray_versionB\r\n" +
-	"\v_auto_abort\"\xec\x02\n" +
+	"\v_auto_abort\"\x82\x03\n" +
 	"\x14ConfigEndGrayRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x12%\n" +
@@ -7696,7 +7793,8 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x06author\x18\x05 \x01(\tR\x06author\x12\x18\n" +
 	"\acomment\x18\x06 \x01(\tR\acomment\x12'\n" +
 	"\x0fkeep_protection\x18\a \x01(\bR\x0ekeepProtection\x12'\n" +
-	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReasonB\f\n" +
+	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReason\x12\x14\n" +
+	"\x05allow\x18\x10 \x03(\tR\x05allowB\f\n" +
 	"\n" +
 	"_operationB\x13\n" +
 	"\x11_expected_version\"\xa3\x01\n" +

@@ -63,7 +63,8 @@ type ConfigClient interface {
 	//
 	// Errors: ABORTED/VERSION_CONFLICT if an expected version is not the newest one; INVALID_ARGUMENT/CONTENT_MALFORMED
 	// if content is not valid for its type; FAILED_PRECONDITION/SCHEMA_VIOLATED if content violates a schema;
-	// FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release.
+	// FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release. Every write fails if it would do a harm
+	// that ConfigPublishRequest.allow describes.
 	Publish(ctx context.Context, in *ConfigPublishRequest, opts ...grpc.CallOption) (*ConfigPublishResponse, error)
 	// Reads one entry. Fails with NOT_FOUND/CONFIG_NOT_FOUND if it does not exist or was deleted, and with
 	// NOT_FOUND/VERSION_NOT_FOUND if the requested version never existed or is no longer retained. The content of a secret
@@ -122,7 +123,7 @@ type ConfigClient interface {
 	// instead of the newest version. If a canary release is already active, replaces its content or its rule.
 	StartGray(ctx context.Context, in *ConfigStartGrayRequest, opts ...grpc.CallOption) (*ConfigGrayResponse, error)
 	// Promotes the canary version to the newest version, keeping its number. Fails with NOT_FOUND/GRAY_NOT_FOUND if no
-	// canary release is active.
+	// canary release is active, and with UNSAFE_CHANGE if a rejection of the version is recorded.
 	PromoteGray(ctx context.Context, in *ConfigEndGrayRequest, opts ...grpc.CallOption) (*ConfigGrayResponse, error)
 	// Aborts a canary release, so that all instances see the newest version again. Fails with NOT_FOUND/GRAY_NOT_FOUND if
 	// no canary release is active.
@@ -423,7 +424,8 @@ type ConfigServer interface {
 	//
 	// Errors: ABORTED/VERSION_CONFLICT if an expected version is not the newest one; INVALID_ARGUMENT/CONTENT_MALFORMED
 	// if content is not valid for its type; FAILED_PRECONDITION/SCHEMA_VIOLATED if content violates a schema;
-	// FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release.
+	// FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release. Every write fails if it would do a harm
+	// that ConfigPublishRequest.allow describes.
 	Publish(context.Context, *ConfigPublishRequest) (*ConfigPublishResponse, error)
 	// Reads one entry. Fails with NOT_FOUND/CONFIG_NOT_FOUND if it does not exist or was deleted, and with
 	// NOT_FOUND/VERSION_NOT_FOUND if the requested version never existed or is no longer retained. The content of a secret
@@ -482,7 +484,7 @@ type ConfigServer interface {
 	// instead of the newest version. If a canary release is already active, replaces its content or its rule.
 	StartGray(context.Context, *ConfigStartGrayRequest) (*ConfigGrayResponse, error)
 	// Promotes the canary version to the newest version, keeping its number. Fails with NOT_FOUND/GRAY_NOT_FOUND if no
-	// canary release is active.
+	// canary release is active, and with UNSAFE_CHANGE if a rejection of the version is recorded.
 	PromoteGray(context.Context, *ConfigEndGrayRequest) (*ConfigGrayResponse, error)
 	// Aborts a canary release, so that all instances see the newest version again. Fails with NOT_FOUND/GRAY_NOT_FOUND if
 	// no canary release is active.

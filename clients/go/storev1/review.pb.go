@@ -100,7 +100,7 @@ type ReviewRule struct {
 	SetAtMs int64 `protobuf:"varint,3,opt,name=set_at_ms,json=setAtMs,proto3" json:"set_at_ms,omitempty"`
 	// Whether the rule also covers every entry that the group refers to, directly or through other entries.
 	WithReferences bool `protobuf:"varint,4,opt,name=with_references,json=withReferences,proto3" json:"with_references,omitempty"`
-	// Whether the rule leaves out the entries that the group imports, because its principal may not manage the namespace.
+	// The opposite of `with_references`. It is true if the principal that set the rule may not manage the namespace.
 	WithoutImports bool `protobuf:"varint,5,opt,name=without_imports,json=withoutImports,proto3" json:"without_imports,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -179,11 +179,12 @@ type ReviewRuleRequest struct {
 	Operation *OperationId `protobuf:"bytes,2,opt,name=operation,proto3,oneof" json:"operation,omitempty"`
 	// Empty: the whole namespace.
 	Group string `protobuf:"bytes,3,opt,name=group,proto3" json:"group,omitempty"`
-	// For SetRule: extend the rule to every entry that the group refers to, which needs MANAGE on the whole namespace.
-	// False leaves an existing rule as it is.
+	// For SetRule: fail unless the caller has MANAGE on the whole namespace, and the rule thus covers references.
 	WithReferences bool `protobuf:"varint,4,opt,name=with_references,json=withReferences,proto3" json:"with_references,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// For SetRule: as in ConfigPublishRequest.
+	Allow         []string `protobuf:"bytes,16,rep,name=allow,proto3" json:"allow,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ReviewRuleRequest) Reset() {
@@ -244,12 +245,19 @@ func (x *ReviewRuleRequest) GetWithReferences() bool {
 	return false
 }
 
+func (x *ReviewRuleRequest) GetAllow() []string {
+	if x != nil {
+		return x.Allow
+	}
+	return nil
+}
+
 type ReviewRuleResponse struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
 	// The ways in which the entries can still change without approval.
 	Warnings []string `protobuf:"bytes,2,rep,name=warnings,proto3" json:"warnings,omitempty"`
-	// Whether the rule that was set covers references. A server that does not know them ignores the request's field.
+	// Whether the rule that was set covers references.
 	WithReferences bool `protobuf:"varint,3,opt,name=with_references,json=withReferences,proto3" json:"with_references,omitempty"`
 	unknownFields  protoimpl.UnknownFields
 	sizeCache      protoimpl.SizeCache
@@ -1215,8 +1223,7 @@ type ReviewGetResponse struct {
 	Request *ChangeRequest         `protobuf:"bytes,2,opt,name=request,proto3" json:"request,omitempty"`
 	// One for each target. Empty for a closed request, whose content is deleted.
 	Diffs []*ReviewDiff `protobuf:"bytes,3,rep,name=diffs,proto3" json:"diffs,omitempty"`
-	// What the approver should know: protection that the change removes, and placeholders that refer to groups without a
-	// rule.
+	// What the approver should know: the harms that the request allows, and what it does to references.
 	Warnings []string `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	// Why the caller cannot approve the request; empty if it can.
 	CannotApprove string `protobuf:"bytes,5,opt,name=cannot_approve,json=cannotApprove,proto3" json:"cannot_approve,omitempty"`
@@ -1514,12 +1521,13 @@ const file_store_v1_review_proto_rawDesc = "" +
 	"\tprincipal\x18\x02 \x01(\tR\tprincipal\x12\x1a\n" +
 	"\tset_at_ms\x18\x03 \x01(\x03R\asetAtMs\x12'\n" +
 	"\x0fwith_references\x18\x04 \x01(\bR\x0ewithReferences\x12'\n" +
-	"\x0fwithout_imports\x18\x05 \x01(\bR\x0ewithoutImports\"\xb8\x01\n" +
+	"\x0fwithout_imports\x18\x05 \x01(\bR\x0ewithoutImports\"\xce\x01\n" +
 	"\x11ReviewRuleRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x12\x14\n" +
 	"\x05group\x18\x03 \x01(\tR\x05group\x12'\n" +
-	"\x0fwith_references\x18\x04 \x01(\bR\x0ewithReferencesB\f\n" +
+	"\x0fwith_references\x18\x04 \x01(\bR\x0ewithReferences\x12\x14\n" +
+	"\x05allow\x18\x10 \x03(\tR\x05allowB\f\n" +
 	"\n" +
 	"_operation\"\x8b\x01\n" +
 	"\x12ReviewRuleResponse\x120\n" +

@@ -39,7 +39,9 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 type ReviewClient interface {
-	// Requires approval for a group or a namespace. Needs the action MANAGE on it.
+	// Requires approval for a group or a namespace. Needs the action MANAGE on it. With MANAGE on the whole namespace, the rule
+	// also covers the entries that the group refers to. Without, it fails with FAILED_PRECONDITION/UNSAFE_CHANGE if one of
+	// them needs no approval.
 	SetRule(ctx context.Context, in *ReviewRuleRequest, opts ...grpc.CallOption) (*ReviewRuleResponse, error)
 	// Removes a rule. Needs the actions MANAGE and OVERRIDE. Fails with NOT_FOUND/CONFIG_NOT_FOUND if there is none.
 	DeleteRule(ctx context.Context, in *ReviewRuleRequest, opts ...grpc.CallOption) (*ReviewRuleResponse, error)
@@ -153,7 +155,9 @@ func (c *reviewClient) Reject(ctx context.Context, in *ReviewDecisionRequest, op
 // All implementations must embed UnimplementedReviewServer
 // for forward compatibility.
 type ReviewServer interface {
-	// Requires approval for a group or a namespace. Needs the action MANAGE on it.
+	// Requires approval for a group or a namespace. Needs the action MANAGE on it. With MANAGE on the whole namespace, the rule
+	// also covers the entries that the group refers to. Without, it fails with FAILED_PRECONDITION/UNSAFE_CHANGE if one of
+	// them needs no approval.
 	SetRule(context.Context, *ReviewRuleRequest) (*ReviewRuleResponse, error)
 	// Removes a rule. Needs the actions MANAGE and OVERRIDE. Fails with NOT_FOUND/CONFIG_NOT_FOUND if there is none.
 	DeleteRule(context.Context, *ReviewRuleRequest) (*ReviewRuleResponse, error)

@@ -93,6 +93,9 @@ class Admin:
         message = descriptor_pool.Default().FindServiceByName(f"store.v1.{service}").methods_by_name[rpc].input_type
         if "namespace" in message.fields_by_name:
             fields["namespace"] = self.client.namespace
+        if "allow" in message.fields_by_name:
+            # The tests show how subscribers cope with such changes.
+            fields["allow"] = ["broken-references", "empty-content", "lost-protection", "lost-readers"]
         request = getattr(sys.modules[module + "_pb2"], message.name)(**fields)
         return getattr(stub, rpc)(request, metadata=self.client.metadata(), timeout=LONG)
 

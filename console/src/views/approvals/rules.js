@@ -7,6 +7,7 @@ import { icon } from "../../ui/icons.js";
 import { empty, field, loaded, notice, time } from "../../ui/parts.js";
 import { pager, table } from "../../ui/table.js";
 import { toast } from "../../ui/toast.js";
+import { confirmHarms } from "../config/protection.js";
 
 /** The approval rules of the namespace. */
 class RulesTab extends View {
@@ -79,13 +80,11 @@ class RulesTab extends View {
             confirm: "Require approval",
             body: () =>
                 html`${field("Group", input, "Leave it empty for the whole namespace.")}
-                    <label class="check"
-                        ><input type="checkbox" name="references" />Also cover the entries that the group uses through
-                        placeholders</label
-                    >
+                    <p class="muted">
+                        The rule also covers the entries that the group uses through placeholders and imports.
+                    </p>
                     <p class="muted">Removing a rule needs the permission to override approvals.</p>`,
-            submit: (values) =>
-                this.#change("review/set-rule", String(values.get("group")).trim(), "Set", values.has("references")),
+            submit: (values) => this.#change("review/set-rule", String(values.get("group")).trim(), "Set"),
         });
     }
 
@@ -105,12 +104,10 @@ class RulesTab extends View {
      * @param {"review/set-rule" | "review/delete-rule"} method
      * @param {string} group
      * @param {string} done
-     * @param {boolean} [references]
      */
-    async #change(method, group, done, references = false) {
-        this.#warnings = (
-            await call(method, { namespace: this.namespace, group, with_references: references })
-        ).warnings;
+    async #change(method, group, done) {
+        const { warnings } = await confirmHarms((allow) => call(method, { namespace: this.namespace, group, allow }));
+        this.#warnings = warnings;
         toast(`${done} the rule of ${scope(group)}.`);
         this.#rules.refresh();
     }

@@ -7,7 +7,7 @@ import { notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
 import { hasReason, loadHead, loadVersion, pathOf, PROXY_GROUPS } from "./entry.js";
 import { attribution, contentDiff, reasonFields, ruleFields, ruleOf } from "./forms.js";
-import { guardProtection } from "./protection.js";
+import { confirmHarms } from "./protection.js";
 import { approvalNotice, Writer } from "./writer.js";
 
 /** @typedef {{namespace: string, key: import("./entry.js").Key}} Target */
@@ -115,10 +115,11 @@ export async function endCanary(target, canary, promote) {
     const [stable, tested] = await Promise.all(
         [newest, version].map((number) => loadVersion(target.namespace, target.key, number)),
     );
-    const { receipts } = await call("config/receipts", target);
-    const approval = promote ? await approvalNotice(target) : nothing;
+    const { receipts, rejected_by: rejected } = await call("config/receipts", target);
+    const approval = promote ? await approvalNotice(target, true) : nothing;
     const selected = receipts.filter((receipt) => receipt.meant_version === version);
-    const failed = selected.filter((receipt) => receipt.failure).length;
+    const failing = selected.filter((receipt) => receipt.failure).map((receipt) => receipt.instance?.id);
+    const failed = new Set([...failing, ...rejected]).size;
     const effect = promote
         ? `Version ${version} goes to all subscribers, including ${receipts.length - selected.length} outside the canary release.`
         : `The canary release ends for ${count(selected.length, "subscriber")}. ${newest === "0" ? "The entry has no other version, so it disappears." : `Version ${newest} applies again.`}`;
@@ -137,7 +138,7 @@ export async function endCanary(target, canary, promote) {
         submit: async (values) => {
             const request = { ...target, expected_version: version, ...attribution(values) };
             if (!promote) {
-                await guardProtection((guard) => call("config/abort-gray", { ...guard, ...request }));
+                await confirmHarms((allow) => call("config/abort-gray", { ...request, allow }));
                 toast("Aborted the canary release.");
             } else if (await new Writer().send("config/promote-gray", request)) toast(`Promoted version ${version}.`);
             return true;
@@ -150,7 +151,7 @@ export async function endCanary(target, canary, promote) {
  * @param {Api<"ConfigGray">} canary
  */
 export async function changeRule(target, canary) {
-    const approval = await approvalNotice(target);
+    const approval = await approvalNotice(target, true);
     return openDialog({
         title: `Change who gets version ${canary.version}`,
         wide: true,

@@ -60,10 +60,16 @@ export function ruleFields(rule) {
 
 /** The option of a new canary release to abort by itself. */
 export function autoAbortField() {
-    return field(
+    const principals = html`<input name="rejections_from" autocomplete="off" spellcheck="false" />`;
+    return html`${field(
         "Abort automatically after this many rejections (optional)",
         html`<input name="auto_abort" type="number" min="1" max="100" />`,
-    );
+    )}
+    ${field(
+        "Count only these principals",
+        principals,
+        "The application's users or token:NAME, separated by commas. An automatic abort needs them while access control is enforced.",
+    )}`;
 }
 
 /** @param {FormData} values of a form with `ruleFields` */

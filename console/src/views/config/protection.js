@@ -1,28 +1,42 @@
-// The confirmation of a change that removes TLS, authorization or a JWT check from a traffic policy or a gateway.
+// The confirmation of a change that the node refuses as harmful, such as one that removes TLS or empties an entry.
 import { html } from "lit";
 import { ApiError } from "../../core/api.js";
 import { openDialog } from "../../ui/dialog.js";
 import { notice } from "../../ui/parts.js";
 
 /**
- * Sends a change. If the server finds that it removes protection, asks the user and sends it again.
+ * The harms for which the node has refused a change; empty for any other failure.
+ * @param {unknown} failure
+ */
+export function harmsOf(failure) {
+    return failure instanceof ApiError && failure.metadata.allow ? failure.metadata.allow.split(",") : [];
+}
+
+/**
+ * Sends a change. If the node refuses it as harmful, asks the user and sends it again.
  * @template T
- * @param {(guard: {keep_protection: boolean}) => Promise<T>} send adds the guard to its request
+ * @param {(allow: string[]) => Promise<T>} send
+ * @param {string[]} [allow] the harms that the user has allowed; each confirmation adds to it
  * @returns {Promise<T>}
  */
-export async function guardProtection(send) {
+export async function confirmHarms(send, allow = []) {
     try {
-        return await send({ keep_protection: true });
+        return await send(allow);
     } catch (failure) {
-        if (!(failure instanceof ApiError) || failure.metadata.reason !== "protection removed") throw failure;
+        const harms = harmsOf(failure).filter((harm) => !allow.includes(harm));
+        if (harms.length === 0) throw failure;
+        const reasons = /** @type {ApiError} */ (failure).message.replace(/; to make the change anyway.*/, "");
         const confirmed = await openDialog({
-            title: "Remove protection?",
-            confirm: "Remove protection",
+            title: "Make a harmful change?",
+            confirm: "Change anyway",
             danger: true,
-            body: () => html`${failure.message.split("; ").map((lost) => notice("warning", lost))}`,
+            body: () =>
+                html`${reasons.split("; ").map((reason) => notice("warning", reason))}
+                    <p class="muted">Your decision is recorded in the audit log.</p>`,
             submit: () => Promise.resolve(true),
         });
         if (!confirmed) throw new Error("Nothing was changed.", { cause: failure });
-        return send({ keep_protection: false });
+        allow.push(...harms);
+        return confirmHarms(send, allow);
     }
 }

@@ -111,7 +111,7 @@ class Review {
         const { format, text, secret } = content;
         const drafts = [{ key: this.#key, type: typeOf(format), content: toBase64(text), secret }];
         try {
-            const request = { namespace: this.#namespace, drafts, dry_run: true };
+            const request = { namespace: this.#namespace, drafts, dry_run: true, allow: ["lost-readers"] };
             const { warnings } = await call("config/publish", request, { signal: AbortSignal.timeout(FIRST_READ_MS) });
             return warnings.filter((warning) => / becomes secret(,| again)/.test(warning));
         } catch {
@@ -155,7 +155,9 @@ class Review {
             secret: content.secret,
             expected_version: base.newest,
         };
-        const request = { namespace: this.#namespace, ...attribution(values) };
+        // The dialog has already named the readers.
+        const allow = this.#lostAccess.length ? ["lost-readers"] : [];
+        const request = { namespace: this.#namespace, allow, ...attribution(values) };
         try {
             if (base.canary || this.#startCanary) {
                 const rule = base.canary ? undefined : ruleOf(values);
@@ -164,6 +166,7 @@ class Review {
                     draft,
                     rule,
                     auto_abort: base.canary ? undefined : Number(values.get("auto_abort")),
+                    rejections_from: String(values.get("rejections_from") ?? "").match(/[^\s,]+/g) ?? [],
                     expected_gray_version: base.canary ? base.version : "0",
                 });
                 if (!started) return { version: base.version, canary: false, requested: true };

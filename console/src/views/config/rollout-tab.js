@@ -46,6 +46,7 @@ class RolloutTab extends EntryPart {
 
     /** @param {Api<"ConfigGray">} canary */
     #canary(canary) {
+        const rejected = canary.rejected_by;
         const actions = html`<div class="row">
             <button @click=${this.handler(() => changeRule(this.target, canary))}>Change rule</button>
             <button class="danger" @click=${this.handler(() => endCanary(this.target, canary, false))}>Abort</button>
@@ -57,6 +58,7 @@ class RolloutTab extends EntryPart {
                 ${this.writable ? actions : nothing}
             </div>
             <div class="card-body stack config-facts">
+                ${rejected.length ? notice("error", `Rejected by ${rejected.join(", ")}. A rejection counts even after its subscriber has disconnected.`) : nothing}
                 ${facts([
                     ["Started", time(canary.started_at_ms)],
                     ["Author", canary.author || this.#versions.value?.[1].author],

@@ -7,7 +7,7 @@ import { openDialog } from "../../ui/dialog.js";
 import { field, notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
 import { hasReason } from "./entry.js";
-import { guardProtection } from "./protection.js";
+import { confirmHarms } from "./protection.js";
 
 /** The field of a change request that holds each kind of write. */
 const KINDS = /** @type {const} */ ({
@@ -24,13 +24,15 @@ const RULES_MS = 5000;
 /**
  * Tells a dialog's user beforehand that a rule applies. If the rules cannot be read, the write still reports it.
  * @param {{namespace: string, key: import("./entry.js").Key}} target
+ * @param {boolean} [canaryStep] whether the write promotes the active canary release or changes its rule
  */
-export async function approvalNotice(target) {
+export async function approvalNotice(target, canaryStep = false) {
     const signal = AbortSignal.timeout(RULES_MS);
     const references = await call("config/references", target, { signal }).catch(() => undefined);
-    return references?.needs_approval
-        ? notice("info", "Approval is required for this change. You can request it in the next step.")
-        : nothing;
+    if (!references?.needs_approval) return nothing;
+    return canaryStep && references.canary_approved
+        ? notice("warning", "This takes effect at once, because the canary version is already approved.")
+        : notice("info", "Approval is required for this change. You can request it in the next step.");
 }
 
 /** The writes of one action. The user is asked once how to pass an approval rule. */
@@ -41,17 +43,13 @@ export class Writer {
     /**
      * @template {keyof typeof KINDS} M
      * @param {M} method
-     * @param {ApiRequest<M> & {namespace: string}} request
+     * @param {ApiRequest<M> & {namespace: string, allow?: string[]}} request
      * @returns {Promise<ApiResponse<M> | undefined>} undefined if the write was submitted for approval
      */
     async send(method, request) {
+        const allowed = [...(request.allow ?? [])];
         /** @param {object} fields */
-        const write = async (fields) => {
-            const response = await guardProtection((guard) => call(method, { ...guard, ...request, ...fields }));
-            // The dialog of a deletion has already named the entries.
-            if ("warnings" in response && method !== "config/delete") await showBroken(response.warnings);
-            return response;
-        };
+        const write = (fields) => confirmHarms((allow) => call(method, { ...request, ...fields, allow }), allowed);
         try {
             return await write({});
         } catch (failure) {
@@ -60,29 +58,16 @@ export class Writer {
             if (!this.#choice) throw new Error("Nothing was changed.", { cause: failure });
         }
         if (this.#choice.override) return write({ override_reason: this.#choice.override });
-        const change = { [KINDS[method]]: request };
-        const submitted = (await call("review/submit", { namespace: request.namespace, change })).request;
+        /** @param {string[]} allow */
+        const submit = (allow) =>
+            call("review/submit", { namespace: request.namespace, change: { [KINDS[method]]: { ...request, allow } } });
+        const submitted = (await confirmHarms(submit, allowed)).request;
         if (submitted) {
             const link = { label: "Show request", href: href("approvals", { request: submitted.id }) };
             toast(`Submitted request ${submitted.id} for approval.`, link);
         } else toast("The request would change nothing.");
         return undefined;
     }
-}
-
-/**
- * Names the entries that a write has broken.
- * @param {string[]} warnings
- */
-async function showBroken(warnings) {
-    const broken = warnings.filter((warning) => warning.includes(" cannot be resolved"));
-    if (broken.length === 0) return;
-    await openDialog({
-        title: "The change has broken references",
-        body: () =>
-            html`<p>The change has taken effect. Reads that resolve these entries now fail.</p>
-                ${broken.map((warning) => notice("warning", warning))}`,
-    });
 }
 
 /** @param {string} namespace */

@@ -26,7 +26,7 @@ class Check(unittest.TestCase):
     def tearDown(self):
         refusals = self.envoy.count("update_rejected")
         if self.steered:
-            store("traffic", "delete", self.service)
+            store("traffic", "delete", self.service, "--allow", "lost-protection")
         self.assertEqual(refusals, self.refusals, "Envoy rejected a configuration update")
 
     def instance(self, name, *flags, **manner):

@@ -600,6 +600,7 @@ class ConfigPublishRequest(_message.Message):
     DRY_RUN_FIELD_NUMBER: _builtins.int
     ALLOW_UNKNOWN_SERVICES_FIELD_NUMBER: _builtins.int
     KEEP_PROTECTION_FIELD_NUMBER: _builtins.int
+    ALLOW_FIELD_NUMBER: _builtins.int
     OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
     ASSUMED_SCHEMAS_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
@@ -611,13 +612,11 @@ class ConfigPublishRequest(_message.Message):
     force: _builtins.bool
     """Creates a new version even if an entry is unchanged."""
     dry_run: _builtins.bool
-    """Validates the request and returns the diffs, without changing anything."""
+    """Validates the request and returns the diffs, without changing anything. It fails if the write would."""
     allow_unknown_services: _builtins.bool
     """Accepts gateways whose target services do not exist yet. An import needs this, because an export holds no services."""
     keep_protection: _builtins.bool
-    """Refuses a change that removes TLS, authorization or a JWT check from a traffic policy or a gateway, instead of
-    warning about it. The error is SCHEMA_VIOLATED, with "protection removed" as its detail `reason`.
-    """
+    """Has no effect, because a change that removes protection is refused unless `allow` permits it."""
     override_reason: _builtins.str
     """The reason for an emergency override, at most 1024 characters. If set, the write is made although a rule requires
     approval (store.v1.Review). That needs the action OVERRIDE, is audited, and shows in the history.
@@ -629,6 +628,21 @@ class ConfigPublishRequest(_message.Message):
     @_builtins.property
     def drafts(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigDraft]:
         """1 to 64 distinct entries."""
+
+    @_builtins.property
+    def allow(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The harms that the write may do. A write that would do another one fails with FAILED_PRECONDITION/UNSAFE_CHANGE, or
+        with PLACEHOLDER_UNRESOLVED if it breaks a reference. The detail `allow` of that error has the names of its harms,
+        separated by commas. A write that sets this field is audited.
+
+         * lost-protection: a traffic policy or a gateway loses TLS, authorization or a JWT check.
+         * empty-content: content without any value replaces content that has values.
+         * broken-references: an entry can no longer be resolved.
+         * rejected-version: a canary version that was rejected, aborted or replaced reaches more subscribers.
+         * lost-readers: a user or token can no longer read an entry, because it becomes secret or starts to use a secret.
+         * unreviewed-references: an entry that needs approval takes a value that nobody has approved.
+         * unchecked: the write cannot be checked, because the caller may not read an entry that the check needs.
+        """
 
     @_builtins.property
     def assumed_schemas(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigSchema]:
@@ -648,12 +662,13 @@ class ConfigPublishRequest(_message.Message):
         dry_run: _builtins.bool = ...,
         allow_unknown_services: _builtins.bool = ...,
         keep_protection: _builtins.bool = ...,
+        allow: _abc.Iterable[_builtins.str] | None = ...,
         override_reason: _builtins.str = ...,
         assumed_schemas: _abc.Iterable[Global___ConfigSchema] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "allow_unknown_services", b"allow_unknown_services", "assumed_schemas", b"assumed_schemas", "author", b"author", "comment", b"comment", "drafts", b"drafts", "dry_run", b"dry_run", "force", b"force", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "allow", b"allow", "allow_unknown_services", b"allow_unknown_services", "assumed_schemas", b"assumed_schemas", "author", b"author", "comment", b"comment", "drafts", b"drafts", "dry_run", b"dry_run", "force", b"force", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
     _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
@@ -714,9 +729,7 @@ class ConfigPublishResponse(_message.Message):
 
     @_builtins.property
     def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Warnings about the protection that the change removes, and about content that satisfies its schema but that a
-        Spring application would read differently.
-        """
+        """The harms that the request has allowed, and warnings about content that an application may misread."""
 
     def __init__(
         self,
@@ -1170,6 +1183,7 @@ class ConfigReferencesResponse(_message.Message):
     MORE_FIELD_NUMBER: _builtins.int
     PROBLEM_FIELD_NUMBER: _builtins.int
     NEEDS_APPROVAL_FIELD_NUMBER: _builtins.int
+    CANARY_APPROVED_FIELD_NUMBER: _builtins.int
     uses_withheld: _builtins.bool
     """Whether `uses` is empty because the entry is secret."""
     hidden_users: _builtins.int
@@ -1180,6 +1194,8 @@ class ConfigReferencesResponse(_message.Message):
     """Why the entry cannot be resolved; empty if it can, as far as the caller may know."""
     needs_approval: _builtins.bool
     """Whether an approval rule covers the entry, by its group or through a reference."""
+    canary_approved: _builtins.bool
+    """Whether the entry's canary version was approved, so that its promotion and a change of its rule need no approval."""
     @_builtins.property
     def header(self) -> _common_pb2.ResponseHeader: ...
     @_builtins.property
@@ -1201,10 +1217,11 @@ class ConfigReferencesResponse(_message.Message):
         more: _builtins.bool = ...,
         problem: _builtins.str = ...,
         needs_approval: _builtins.bool = ...,
+        canary_approved: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "hidden_users", b"hidden_users", "more", b"more", "needs_approval", b"needs_approval", "problem", b"problem", "used_by", b"used_by", "uses", b"uses", "uses_withheld", b"uses_withheld"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["canary_approved", b"canary_approved", "header", b"header", "hidden_users", b"hidden_users", "more", b"more", "needs_approval", b"needs_approval", "problem", b"problem", "used_by", b"used_by", "uses", b"uses", "uses_withheld", b"uses_withheld"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1514,6 +1531,7 @@ class ConfigDeleteRequest(_message.Message):
     COMMENT_FIELD_NUMBER: _builtins.int
     KEEP_PROTECTION_FIELD_NUMBER: _builtins.int
     OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    ALLOW_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     author: _builtins.str
@@ -1530,6 +1548,10 @@ class ConfigDeleteRequest(_message.Message):
     def deletions(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigDeletion]:
         """1 to 64 distinct entries."""
 
+    @_builtins.property
+    def allow(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """As in ConfigPublishRequest."""
+
     def __init__(
         self,
         *,
@@ -1540,10 +1562,11 @@ class ConfigDeleteRequest(_message.Message):
         comment: _builtins.str = ...,
         keep_protection: _builtins.bool = ...,
         override_reason: _builtins.str = ...,
+        allow: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "author", b"author", "comment", b"comment", "deletions", b"deletions", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "allow", b"allow", "author", b"author", "comment", b"comment", "deletions", b"deletions", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
     _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
@@ -1592,7 +1615,7 @@ class ConfigDeleteResponse(_message.Message):
 
     @_builtins.property
     def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Warnings about the protection that the deletion removes."""
+        """The harms that the request has allowed."""
 
     def __init__(
         self,
@@ -1713,6 +1736,7 @@ class ConfigPlanRequest(_message.Message):
     REQUEST_FIELD_NUMBER: _builtins.int
     OVERRIDE_FIELD_NUMBER: _builtins.int
     ALLOW_UNRESOLVED_FIELD_NUMBER: _builtins.int
+    ALLOW_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     upload_id: _builtins.str
@@ -1731,7 +1755,7 @@ class ConfigPlanRequest(_message.Message):
     prune: _builtins.bool
     """Also deletes the entries and schemas that the source lacks."""
     force: _builtins.bool
-    """Warns about broken references instead of failing."""
+    """The same as "broken-references" in `allow`."""
     request: _builtins.bool
     """Plans every step for a change request, even where no rule requires one."""
     override: _builtins.bool
@@ -1741,6 +1765,10 @@ class ConfigPlanRequest(_message.Message):
     @_builtins.property
     def source(self) -> Global___ConfigSource:
         """One part of the source, and its index from 0. Send the first part, and then the one that `missing_part` asks for."""
+
+    @_builtins.property
+    def allow(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """As in ConfigPublishRequest."""
 
     def __init__(
         self,
@@ -1758,10 +1786,11 @@ class ConfigPlanRequest(_message.Message):
         request: _builtins.bool = ...,
         override: _builtins.bool = ...,
         allow_unresolved: _builtins.bool = ...,
+        allow: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_source", b"_source", "source", b"source"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_source", b"_source", "allow_unresolved", b"allow_unresolved", "force", b"force", "mode", b"mode", "namespace", b"namespace", "offset", b"offset", "override", b"override", "part", b"part", "parts", b"parts", "plan_id", b"plan_id", "prune", b"prune", "request", b"request", "source", b"source", "upload_id", b"upload_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_source", b"_source", "allow", b"allow", "allow_unresolved", b"allow_unresolved", "force", b"force", "mode", b"mode", "namespace", b"namespace", "offset", b"offset", "override", b"override", "part", b"part", "parts", b"parts", "plan_id", b"plan_id", "prune", b"prune", "request", b"request", "source", b"source", "upload_id", b"upload_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__source: _TypeAlias = _typing.Literal["source"]  # noqa: Y015
     _WhichOneofArgType__source: _TypeAlias = _typing.Literal["_source", b"_source"]  # noqa: Y015
@@ -1976,12 +2005,13 @@ class ConfigApplyRequest(_message.Message):
     ALLOW_UNRESOLVED_FIELD_NUMBER: _builtins.int
     KEEP_PROTECTION_FIELD_NUMBER: _builtins.int
     OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    ALLOW_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     author: _builtins.str
     comment: _builtins.str
     force: _builtins.bool
-    """Warns about broken references instead of failing."""
+    """The same as "broken-references" in `allow`."""
     allow_unresolved: _builtins.bool
     """Only warns about the broken references of new entries. An import needs this, because an export can hold such entries."""
     keep_protection: _builtins.bool
@@ -1999,6 +2029,10 @@ class ConfigApplyRequest(_message.Message):
     def deletions(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigDeletion]: ...
     @_builtins.property
     def schemas(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigSchemaChange]: ...
+    @_builtins.property
+    def allow(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """As in ConfigPublishRequest."""
+
     def __init__(
         self,
         *,
@@ -2013,10 +2047,11 @@ class ConfigApplyRequest(_message.Message):
         allow_unresolved: _builtins.bool = ...,
         keep_protection: _builtins.bool = ...,
         override_reason: _builtins.str = ...,
+        allow: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "allow_unresolved", b"allow_unresolved", "author", b"author", "comment", b"comment", "deletions", b"deletions", "drafts", b"drafts", "force", b"force", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "schemas", b"schemas"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "allow", b"allow", "allow_unresolved", b"allow_unresolved", "author", b"author", "comment", b"comment", "deletions", b"deletions", "drafts", b"drafts", "force", b"force", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "schemas", b"schemas"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
     _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
@@ -2363,6 +2398,7 @@ class ConfigRollbackRequest(_message.Message):
     COMMENT_FIELD_NUMBER: _builtins.int
     KEEP_PROTECTION_FIELD_NUMBER: _builtins.int
     OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    ALLOW_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     to_version: _builtins.int
@@ -2381,6 +2417,10 @@ class ConfigRollbackRequest(_message.Message):
 
     @_builtins.property
     def key(self) -> Global___ConfigKey: ...
+    @_builtins.property
+    def allow(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """As in ConfigPublishRequest."""
+
     def __init__(
         self,
         *,
@@ -2393,10 +2433,11 @@ class ConfigRollbackRequest(_message.Message):
         comment: _builtins.str = ...,
         keep_protection: _builtins.bool = ...,
         override_reason: _builtins.str = ...,
+        allow: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "expected_version", b"expected_version", "key", b"key", "operation", b"operation"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "author", b"author", "comment", b"comment", "expected_version", b"expected_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "to_version", b"to_version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "allow", b"allow", "author", b"author", "comment", b"comment", "expected_version", b"expected_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "to_version", b"to_version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__expected_version: _TypeAlias = _typing.Literal["expected_version"]  # noqa: Y015
     _WhichOneofArgType__expected_version: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version"]  # noqa: Y015
@@ -2595,6 +2636,7 @@ class ConfigSetSchemaRequest(_message.Message):
     FORCE_FIELD_NUMBER: _builtins.int
     DRY_RUN_FIELD_NUMBER: _builtins.int
     OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    ALLOW_FIELD_NUMBER: _builtins.int
     EXPECTED_REVISION_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
@@ -2618,6 +2660,10 @@ class ConfigSetSchemaRequest(_message.Message):
     def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe."""
 
+    @_builtins.property
+    def allow(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """As in ConfigPublishRequest."""
+
     def __init__(
         self,
         *,
@@ -2631,11 +2677,12 @@ class ConfigSetSchemaRequest(_message.Message):
         force: _builtins.bool = ...,
         dry_run: _builtins.bool = ...,
         override_reason: _builtins.str = ...,
+        allow: _abc.Iterable[_builtins.str] | None = ...,
         expected_revision: _builtins.int | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_revision", b"_expected_revision", "_operation", b"_operation", "expected_revision", b"expected_revision", "operation", b"operation"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_revision", b"_expected_revision", "_operation", b"_operation", "author", b"author", "comment", b"comment", "dry_run", b"dry_run", "expected_revision", b"expected_revision", "force", b"force", "group", b"group", "name", b"name", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "schema", b"schema"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_revision", b"_expected_revision", "_operation", b"_operation", "allow", b"allow", "author", b"author", "comment", b"comment", "dry_run", b"dry_run", "expected_revision", b"expected_revision", "force", b"force", "group", b"group", "name", b"name", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "schema", b"schema"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__expected_revision: _TypeAlias = _typing.Literal["expected_revision"]  # noqa: Y015
     _WhichOneofArgType__expected_revision: _TypeAlias = _typing.Literal["_expected_revision", b"_expected_revision"]  # noqa: Y015
@@ -2663,9 +2710,7 @@ class ConfigSetSchemaResponse(_message.Message):
 
     @_builtins.property
     def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Warnings about the protection that the change removes, and about content that satisfies its schema but that a
-        Spring application would read differently.
-        """
+        """The harms that the request has allowed, and warnings about content that an application may misread."""
 
     def __init__(
         self,
@@ -2904,7 +2949,9 @@ class ConfigGray(_message.Message):
 
     @_builtins.property
     def rejections_from(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Only the rejections of these principals are recorded; empty means all."""
+        """Only the rejections of these principals are recorded; empty means all. While access control is enforced, a release
+        without principals does not abort by itself.
+        """
 
     def __init__(
         self,
@@ -2944,6 +2991,7 @@ class ConfigStartGrayRequest(_message.Message):
     REJECTIONS_FROM_FIELD_NUMBER: _builtins.int
     KEEP_PROTECTION_FIELD_NUMBER: _builtins.int
     OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    ALLOW_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     author: _builtins.str
@@ -2980,7 +3028,12 @@ class ConfigStartGrayRequest(_message.Message):
     def rejections_from(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Records and counts only the rejections of these principals, such as `token:pay`; at most 100. Needs a draft. If
         empty, an active canary release keeps its setting, and a new one counts every principal that may read the entry.
+        While access control is enforced, `auto_abort` needs at least one principal.
         """
+
+    @_builtins.property
+    def allow(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """As in ConfigPublishRequest."""
 
     def __init__(
         self,
@@ -2997,10 +3050,11 @@ class ConfigStartGrayRequest(_message.Message):
         rejections_from: _abc.Iterable[_builtins.str] | None = ...,
         keep_protection: _builtins.bool = ...,
         override_reason: _builtins.str = ...,
+        allow: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_auto_abort", b"_auto_abort", "_draft", b"_draft", "_expected_gray_version", b"_expected_gray_version", "_operation", b"_operation", "_rule", b"_rule", "auto_abort", b"auto_abort", "draft", b"draft", "expected_gray_version", b"expected_gray_version", "key", b"key", "operation", b"operation", "rule", b"rule"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_auto_abort", b"_auto_abort", "_draft", b"_draft", "_expected_gray_version", b"_expected_gray_version", "_operation", b"_operation", "_rule", b"_rule", "author", b"author", "auto_abort", b"auto_abort", "comment", b"comment", "draft", b"draft", "expected_gray_version", b"expected_gray_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "rejections_from", b"rejections_from", "rule", b"rule"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_auto_abort", b"_auto_abort", "_draft", b"_draft", "_expected_gray_version", b"_expected_gray_version", "_operation", b"_operation", "_rule", b"_rule", "allow", b"allow", "author", b"author", "auto_abort", b"auto_abort", "comment", b"comment", "draft", b"draft", "expected_gray_version", b"expected_gray_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "rejections_from", b"rejections_from", "rule", b"rule"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__auto_abort: _TypeAlias = _typing.Literal["auto_abort"]  # noqa: Y015
     _WhichOneofArgType__auto_abort: _TypeAlias = _typing.Literal["_auto_abort", b"_auto_abort"]  # noqa: Y015
@@ -3037,6 +3091,7 @@ class ConfigEndGrayRequest(_message.Message):
     COMMENT_FIELD_NUMBER: _builtins.int
     KEEP_PROTECTION_FIELD_NUMBER: _builtins.int
     OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
+    ALLOW_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     expected_version: _builtins.int
@@ -3053,6 +3108,10 @@ class ConfigEndGrayRequest(_message.Message):
 
     @_builtins.property
     def key(self) -> Global___ConfigKey: ...
+    @_builtins.property
+    def allow(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """As in ConfigPublishRequest."""
+
     def __init__(
         self,
         *,
@@ -3064,10 +3123,11 @@ class ConfigEndGrayRequest(_message.Message):
         comment: _builtins.str = ...,
         keep_protection: _builtins.bool = ...,
         override_reason: _builtins.str = ...,
+        allow: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "expected_version", b"expected_version", "key", b"key", "operation", b"operation"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "author", b"author", "comment", b"comment", "expected_version", b"expected_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "allow", b"allow", "author", b"author", "comment", b"comment", "expected_version", b"expected_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__expected_version: _TypeAlias = _typing.Literal["expected_version"]  # noqa: Y015
     _WhichOneofArgType__expected_version: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version"]  # noqa: Y015
@@ -3096,9 +3156,7 @@ class ConfigGrayResponse(_message.Message):
     def header(self) -> _common_pb2.ResponseHeader: ...
     @_builtins.property
     def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Warnings about the protection that the change removes, and about content that satisfies its schema but that a
-        Spring application would read differently.
-        """
+        """The harms that the request has allowed, and warnings about content that an application may misread."""
 
     def __init__(
         self,

@@ -174,7 +174,8 @@ class ConfigServicer:
 
         Errors: ABORTED/VERSION_CONFLICT if an expected version is not the newest one; INVALID_ARGUMENT/CONTENT_MALFORMED
         if content is not valid for its type; FAILED_PRECONDITION/SCHEMA_VIOLATED if content violates a schema;
-        FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release.
+        FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release. Every write fails if it would do a harm
+        that ConfigPublishRequest.allow describes.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -328,7 +329,7 @@ class ConfigServicer:
 
     def PromoteGray(self, request, context):
         """Promotes the canary version to the newest version, keeping its number. Fails with NOT_FOUND/GRAY_NOT_FOUND if no
-        canary release is active.
+        canary release is active, and with UNSAFE_CHANGE if a rejection of the version is recorded.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

@@ -43,7 +43,8 @@ class ConfigStub:
 
     Errors: ABORTED/VERSION_CONFLICT if an expected version is not the newest one; INVALID_ARGUMENT/CONTENT_MALFORMED
     if content is not valid for its type; FAILED_PRECONDITION/SCHEMA_VIOLATED if content violates a schema;
-    FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release.
+    FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release. Every write fails if it would do a harm
+    that ConfigPublishRequest.allow describes.
     """
     Get: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigGetRequest, _config_pb2.ConfigGetResponse]
     """Reads one entry. Fails with NOT_FOUND/CONFIG_NOT_FOUND if it does not exist or was deleted, and with
@@ -115,7 +116,7 @@ class ConfigStub:
     """
     PromoteGray: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigEndGrayRequest, _config_pb2.ConfigGrayResponse]
     """Promotes the canary version to the newest version, keeping its number. Fails with NOT_FOUND/GRAY_NOT_FOUND if no
-    canary release is active.
+    canary release is active, and with UNSAFE_CHANGE if a rejection of the version is recorded.
     """
     AbortGray: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigEndGrayRequest, _config_pb2.ConfigGrayResponse]
     """Aborts a canary release, so that all instances see the newest version again. Fails with NOT_FOUND/GRAY_NOT_FOUND if
@@ -149,7 +150,8 @@ class ConfigAsyncStub(ConfigStub):
 
     Errors: ABORTED/VERSION_CONFLICT if an expected version is not the newest one; INVALID_ARGUMENT/CONTENT_MALFORMED
     if content is not valid for its type; FAILED_PRECONDITION/SCHEMA_VIOLATED if content violates a schema;
-    FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release.
+    FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release. Every write fails if it would do a harm
+    that ConfigPublishRequest.allow describes.
     """
     Get: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigGetRequest, _config_pb2.ConfigGetResponse]  # type: ignore[assignment]
     """Reads one entry. Fails with NOT_FOUND/CONFIG_NOT_FOUND if it does not exist or was deleted, and with
@@ -221,7 +223,7 @@ class ConfigAsyncStub(ConfigStub):
     """
     PromoteGray: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigEndGrayRequest, _config_pb2.ConfigGrayResponse]  # type: ignore[assignment]
     """Promotes the canary version to the newest version, keeping its number. Fails with NOT_FOUND/GRAY_NOT_FOUND if no
-    canary release is active.
+    canary release is active, and with UNSAFE_CHANGE if a rejection of the version is recorded.
     """
     AbortGray: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigEndGrayRequest, _config_pb2.ConfigGrayResponse]  # type: ignore[assignment]
     """Aborts a canary release, so that all instances see the newest version again. Fails with NOT_FOUND/GRAY_NOT_FOUND if
@@ -258,7 +260,8 @@ class ConfigServicer(metaclass=_abc_1.ABCMeta):
 
         Errors: ABORTED/VERSION_CONFLICT if an expected version is not the newest one; INVALID_ARGUMENT/CONTENT_MALFORMED
         if content is not valid for its type; FAILED_PRECONDITION/SCHEMA_VIOLATED if content violates a schema;
-        FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release.
+        FAILED_PRECONDITION/GRAY_ACTIVE while an entry has an active canary release. Every write fails if it would do a harm
+        that ConfigPublishRequest.allow describes.
         """
 
     @_abc_1.abstractmethod
@@ -444,7 +447,7 @@ class ConfigServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_config_pb2.ConfigGrayResponse, _abc.Awaitable[_config_pb2.ConfigGrayResponse]]:
         """Promotes the canary version to the newest version, keeping its number. Fails with NOT_FOUND/GRAY_NOT_FOUND if no
-        canary release is active.
+        canary release is active, and with UNSAFE_CHANGE if a rejection of the version is recorded.
         """
 
     @_abc_1.abstractmethod

@@ -26,7 +26,7 @@ from store_client.v1 import common_pb2 as store_dot_v1_dot_common__pb2
 from store_client.v1 import config_pb2 as store_dot_v1_dot_config__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x15store/v1/review.proto\x12\x08store.v1\x1a\x15store/v1/common.proto\x1a\x15store/v1/config.proto\"s\n\nReviewRule\x12\r\n\x05group\x18\x01 \x01(\t\x12\x11\n\tprincipal\x18\x02 \x01(\t\x12\x11\n\tset_at_ms\x18\x03 \x01(\x03\x12\x17\n\x0fwith_references\x18\x04 \x01(\x08\x12\x17\n\x0fwithout_imports\x18\x05 \x01(\x08\"\x8b\x01\n\x11ReviewRuleRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12\r\n\x05group\x18\x03 \x01(\t\x12\x17\n\x0fwith_references\x18\x04 \x01(\x08\x42\x0c\n\n_operation\"i\n\x12ReviewRuleResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x10\n\x08warnings\x18\x02 \x03(\t\x12\x17\n\x0fwith_references\x18\x03 \x01(\x08\"P\n\x16ReviewListRulesRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\"z\n\x17ReviewListRulesResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12#\n\x05rules\x18\x02 \x03(\x0b\x32\x14.store.v1.ReviewRule\x12\x10\n\x08warnings\x18\x03 \x03(\t\"\xb2\x04\n\x0cReviewChange\x12\x31\n\x07publish\x18\x01 \x01(\x0b\x32\x1e.store.v1.ConfigPublishRequestH\x00\x12\x33\n\x08rollback\x18\x02 \x01(\x0b\x32\x1f.store.v1.ConfigRollbackRequestH\x00\x12/\n\x06\x64\x65lete\x18\x03 \x01(\x0b\x32\x1d.store.v1.ConfigDeleteRequestH\x00\x12\x36\n\nstart_gray\x18\x04 \x01(\x0b\x32 .store.v1.ConfigStartGrayRequestH\x00\x12\x36\n\x0cpromote_gray\x18\x05 \x01(\x0b\x32\x1e.store.v1.ConfigEndGrayRequestH\x00\x12\x36\n\nset_schema\x18\x06 \x01(\x0b\x32 .store.v1.ConfigSetSchemaRequestH\x00\x12<\n\rdelete_schema\x18\x07 \x01(\x0b\x32#.store.v1.ConfigDeleteSchemaRequestH\x00\x12<\n\rset_retention\x18\x08 \x01(\x0b\x32#.store.v1.ConfigSetRetentionRequestH\x00\x12-\n\x05purge\x18\t \x01(\x0b\x32\x1c.store.v1.ConfigPurgeRequestH\x00\x12-\n\x05\x61pply\x18\n \x01(\x0b\x32\x1c.store.v1.ConfigApplyRequestH\x00\x42\x07\n\x05write\"\xbd\x03\n\rChangeRequest\x12\n\n\x02id\x18\x01 \x01(\x03\x12,\n\x05state\x18\x02 \x01(\x0e\x32\x1d.store.v1.ChangeRequest.State\x12\x0c\n\x04kind\x18\x03 \x01(\t\x12\'\n\x07targets\x18\x04 \x03(\x0b\x32\x16.store.v1.ReviewTarget\x12\x11\n\trequester\x18\x05 \x01(\t\x12\x0e\n\x06\x61uthor\x18\x06 \x01(\t\x12\x0f\n\x07\x63omment\x18\x07 \x01(\t\x12\x17\n\x0fsubmitted_at_ms\x18\x08 \x01(\x03\x12\x11\n\tclosed_by\x18\t \x01(\t\x12\x17\n\x0f\x63losing_comment\x18\n \x01(\t\x12\x14\n\x0c\x63losed_at_ms\x18\x0b \x01(\x03\x12\x16\n\x0erequester_name\x18\x14 \x01(\t\x12\x16\n\x0e\x63losed_by_name\x18\x15 \x01(\t\"|\n\x05State\x12\x15\n\x11STATE_UNSPECIFIED\x10\x00\x12\x0e\n\nSTATE_OPEN\x10\x01\x12\x0f\n\x0bSTATE_STALE\x10\x02\x12\x12\n\x0eSTATE_APPROVED\x10\x03\x12\x12\n\x0eSTATE_REJECTED\x10\x04\x12\x13\n\x0fSTATE_WITHDRAWN\x10\x05\"Q\n\x0cReviewTarget\x12\r\n\x05group\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x14\n\x0c\x62\x61se_version\x18\x03 \x01(\x03\x12\x0e\n\x06schema\x18\x04 \x01(\x08\"\x9e\x01\n\x13ReviewSubmitRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12&\n\x06\x63hange\x18\x03 \x01(\x0b\x32\x16.store.v1.ReviewChange\x12\x0f\n\x07replace\x18\x04 \x01(\x08\x42\x0c\n\n_operation\"\xa0\x01\n\x14ReviewSubmitResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12-\n\x07request\x18\x02 \x01(\x0b\x32\x17.store.v1.ChangeRequestH\x00\x88\x01\x01\x12\x10\n\x08warnings\x18\x03 \x03(\t\x12\x11\n\twithdrawn\x18\x04 \x03(\x03\x42\n\n\x08_request\"}\n\x11ReviewListRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\x12\x0e\n\x06\x63losed\x18\x03 \x01(\x08\x12\x11\n\tbefore_id\x18\x04 \x01(\x03\x12\r\n\x05limit\x18\x05 \x01(\x05\"w\n\x12ReviewListResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12)\n\x08requests\x18\x02 \x03(\x0b\x32\x17.store.v1.ChangeRequest\x12\x0c\n\x04more\x18\x03 \x01(\x08\"f\n\x10ReviewGetRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\x12\n\n\x02id\x18\x03 \x01(\x03\x12\x0e\n\x06reveal\x18\x04 \x01(\x08\"\xb6\x01\n\x11ReviewGetResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12(\n\x07request\x18\x02 \x01(\x0b\x32\x17.store.v1.ChangeRequest\x12#\n\x05\x64iffs\x18\x03 \x03(\x0b\x32\x14.store.v1.ReviewDiff\x12\x10\n\x08warnings\x18\x04 \x03(\t\x12\x16\n\x0e\x63\x61nnot_approve\x18\x05 \x01(\t\"N\n\nReviewDiff\x12\x0e\n\x06target\x18\x01 \x01(\t\x12\x0f\n\x07unified\x18\x02 \x01(\t\x12\x0f\n\x07\x64\x65tails\x18\x03 \x03(\t\x12\x0e\n\x06masked\x18\x04 \x01(\x08\"\x84\x01\n\x15ReviewDecisionRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12\n\n\x02id\x18\x03 \x01(\x03\x12\x0f\n\x07\x63omment\x18\x04 \x01(\tB\x0c\n\n_operation\"\xa9\x01\n\x16ReviewDecisionResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12(\n\x07request\x18\x02 \x01(\x0b\x32\x17.store.v1.ChangeRequest\x12)\n\x08outcomes\x18\x03 \x03(\x0b\x32\x17.store.v1.ConfigOutcome\x12\x10\n\x08warnings\x18\x04 \x03(\t2\xd0\x04\n\x06Review\x12\x44\n\x07SetRule\x12\x1b.store.v1.ReviewRuleRequest\x1a\x1c.store.v1.ReviewRuleResponse\x12G\n\nDeleteRule\x12\x1b.store.v1.ReviewRuleRequest\x1a\x1c.store.v1.ReviewRuleResponse\x12P\n\tListRules\x12 .store.v1.ReviewListRulesRequest\x1a!.store.v1.ReviewListRulesResponse\x12G\n\x06Submit\x12\x1d.store.v1.ReviewSubmitRequest\x1a\x1e.store.v1.ReviewSubmitResponse\x12\x41\n\x04List\x12\x1b.store.v1.ReviewListRequest\x1a\x1c.store.v1.ReviewListResponse\x12>\n\x03Get\x12\x1a.store.v1.ReviewGetRequest\x1a\x1b.store.v1.ReviewGetResponse\x12L\n\x07\x41pprove\x12\x1f.store.v1.ReviewDecisionRequest\x1a .store.v1.ReviewDecisionResponse\x12K\n\x06Reject\x12\x1f.store.v1.ReviewDecisionRequest\x1a .store.v1.ReviewDecisionResponseB\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x15store/v1/review.proto\x12\x08store.v1\x1a\x15store/v1/common.proto\x1a\x15store/v1/config.proto\"s\n\nReviewRule\x12\r\n\x05group\x18\x01 \x01(\t\x12\x11\n\tprincipal\x18\x02 \x01(\t\x12\x11\n\tset_at_ms\x18\x03 \x01(\x03\x12\x17\n\x0fwith_references\x18\x04 \x01(\x08\x12\x17\n\x0fwithout_imports\x18\x05 \x01(\x08\"\x9a\x01\n\x11ReviewRuleRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12\r\n\x05group\x18\x03 \x01(\t\x12\x17\n\x0fwith_references\x18\x04 \x01(\x08\x12\r\n\x05\x61llow\x18\x10 \x03(\tB\x0c\n\n_operation\"i\n\x12ReviewRuleResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x10\n\x08warnings\x18\x02 \x03(\t\x12\x17\n\x0fwith_references\x18\x03 \x01(\x08\"P\n\x16ReviewListRulesRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\"z\n\x17ReviewListRulesResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12#\n\x05rules\x18\x02 \x03(\x0b\x32\x14.store.v1.ReviewRule\x12\x10\n\x08warnings\x18\x03 \x03(\t\"\xb2\x04\n\x0cReviewChange\x12\x31\n\x07publish\x18\x01 \x01(\x0b\x32\x1e.store.v1.ConfigPublishRequestH\x00\x12\x33\n\x08rollback\x18\x02 \x01(\x0b\x32\x1f.store.v1.ConfigRollbackRequestH\x00\x12/\n\x06\x64\x65lete\x18\x03 \x01(\x0b\x32\x1d.store.v1.ConfigDeleteRequestH\x00\x12\x36\n\nstart_gray\x18\x04 \x01(\x0b\x32 .store.v1.ConfigStartGrayRequestH\x00\x12\x36\n\x0cpromote_gray\x18\x05 \x01(\x0b\x32\x1e.store.v1.ConfigEndGrayRequestH\x00\x12\x36\n\nset_schema\x18\x06 \x01(\x0b\x32 .store.v1.ConfigSetSchemaRequestH\x00\x12<\n\rdelete_schema\x18\x07 \x01(\x0b\x32#.store.v1.ConfigDeleteSchemaRequestH\x00\x12<\n\rset_retention\x18\x08 \x01(\x0b\x32#.store.v1.ConfigSetRetentionRequestH\x00\x12-\n\x05purge\x18\t \x01(\x0b\x32\x1c.store.v1.ConfigPurgeRequestH\x00\x12-\n\x05\x61pply\x18\n \x01(\x0b\x32\x1c.store.v1.ConfigApplyRequestH\x00\x42\x07\n\x05write\"\xbd\x03\n\rChangeRequest\x12\n\n\x02id\x18\x01 \x01(\x03\x12,\n\x05state\x18\x02 \x01(\x0e\x32\x1d.store.v1.ChangeRequest.State\x12\x0c\n\x04kind\x18\x03 \x01(\t\x12\'\n\x07targets\x18\x04 \x03(\x0b\x32\x16.store.v1.ReviewTarget\x12\x11\n\trequester\x18\x05 \x01(\t\x12\x0e\n\x06\x61uthor\x18\x06 \x01(\t\x12\x0f\n\x07\x63omment\x18\x07 \x01(\t\x12\x17\n\x0fsubmitted_at_ms\x18\x08 \x01(\x03\x12\x11\n\tclosed_by\x18\t \x01(\t\x12\x17\n\x0f\x63losing_comment\x18\n \x01(\t\x12\x14\n\x0c\x63losed_at_ms\x18\x0b \x01(\x03\x12\x16\n\x0erequester_name\x18\x14 \x01(\t\x12\x16\n\x0e\x63losed_by_name\x18\x15 \x01(\t\"|\n\x05State\x12\x15\n\x11STATE_UNSPECIFIED\x10\x00\x12\x0e\n\nSTATE_OPEN\x10\x01\x12\x0f\n\x0bSTATE_STALE\x10\x02\x12\x12\n\x0eSTATE_APPROVED\x10\x03\x12\x12\n\x0eSTATE_REJECTED\x10\x04\x12\x13\n\x0fSTATE_WITHDRAWN\x10\x05\"Q\n\x0cReviewTarget\x12\r\n\x05group\x18\x01 \x01(\t\x12\x0c\n\x04name\x18\x02 \x01(\t\x12\x14\n\x0c\x62\x61se_version\x18\x03 \x01(\x03\x12\x0e\n\x06schema\x18\x04 \x01(\x08\"\x9e\x01\n\x13ReviewSubmitRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12&\n\x06\x63hange\x18\x03 \x01(\x0b\x32\x16.store.v1.ReviewChange\x12\x0f\n\x07replace\x18\x04 \x01(\x08\x42\x0c\n\n_operation\"\xa0\x01\n\x14ReviewSubmitResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12-\n\x07request\x18\x02 \x01(\x0b\x32\x17.store.v1.ChangeRequestH\x00\x88\x01\x01\x12\x10\n\x08warnings\x18\x03 \x03(\t\x12\x11\n\twithdrawn\x18\x04 \x03(\x03\x42\n\n\x08_request\"}\n\x11ReviewListRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\x12\x0e\n\x06\x63losed\x18\x03 \x01(\x08\x12\x11\n\tbefore_id\x18\x04 \x01(\x03\x12\r\n\x05limit\x18\x05 \x01(\x05\"w\n\x12ReviewListResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12)\n\x08requests\x18\x02 \x03(\x0b\x32\x17.store.v1.ChangeRequest\x12\x0c\n\x04more\x18\x03 \x01(\x08\"f\n\x10ReviewGetRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\x12\n\n\x02id\x18\x03 \x01(\x03\x12\x0e\n\x06reveal\x18\x04 \x01(\x08\"\xb6\x01\n\x11ReviewGetResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12(\n\x07request\x18\x02 \x01(\x0b\x32\x17.store.v1.ChangeRequest\x12#\n\x05\x64iffs\x18\x03 \x03(\x0b\x32\x14.store.v1.ReviewDiff\x12\x10\n\x08warnings\x18\x04 \x03(\t\x12\x16\n\x0e\x63\x61nnot_approve\x18\x05 \x01(\t\"N\n\nReviewDiff\x12\x0e\n\x06target\x18\x01 \x01(\t\x12\x0f\n\x07unified\x18\x02 \x01(\t\x12\x0f\n\x07\x64\x65tails\x18\x03 \x03(\t\x12\x0e\n\x06masked\x18\x04 \x01(\x08\"\x84\x01\n\x15ReviewDecisionRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12\n\n\x02id\x18\x03 \x01(\x03\x12\x0f\n\x07\x63omment\x18\x04 \x01(\tB\x0c\n\n_operation\"\xa9\x01\n\x16ReviewDecisionResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12(\n\x07request\x18\x02 \x01(\x0b\x32\x17.store.v1.ChangeRequest\x12)\n\x08outcomes\x18\x03 \x03(\x0b\x32\x17.store.v1.ConfigOutcome\x12\x10\n\x08warnings\x18\x04 \x03(\t2\xd0\x04\n\x06Review\x12\x44\n\x07SetRule\x12\x1b.store.v1.ReviewRuleRequest\x1a\x1c.store.v1.ReviewRuleResponse\x12G\n\nDeleteRule\x12\x1b.store.v1.ReviewRuleRequest\x1a\x1c.store.v1.ReviewRuleResponse\x12P\n\tListRules\x12 .store.v1.ReviewListRulesRequest\x1a!.store.v1.ReviewListRulesResponse\x12G\n\x06Submit\x12\x1d.store.v1.ReviewSubmitRequest\x1a\x1e.store.v1.ReviewSubmitResponse\x12\x41\n\x04List\x12\x1b.store.v1.ReviewListRequest\x1a\x1c.store.v1.ReviewListResponse\x12>\n\x03Get\x12\x1a.store.v1.ReviewGetRequest\x1a\x1b.store.v1.ReviewGetResponse\x12L\n\x07\x41pprove\x12\x1f.store.v1.ReviewDecisionRequest\x1a .store.v1.ReviewDecisionResponse\x12K\n\x06Reject\x12\x1f.store.v1.ReviewDecisionRequest\x1a .store.v1.ReviewDecisionResponseB\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -37,39 +37,39 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_REVIEWRULE']._serialized_start=81
   _globals['_REVIEWRULE']._serialized_end=196
   _globals['_REVIEWRULEREQUEST']._serialized_start=199
-  _globals['_REVIEWRULEREQUEST']._serialized_end=338
-  _globals['_REVIEWRULERESPONSE']._serialized_start=340
-  _globals['_REVIEWRULERESPONSE']._serialized_end=445
-  _globals['_REVIEWLISTRULESREQUEST']._serialized_start=447
-  _globals['_REVIEWLISTRULESREQUEST']._serialized_end=527
-  _globals['_REVIEWLISTRULESRESPONSE']._serialized_start=529
-  _globals['_REVIEWLISTRULESRESPONSE']._serialized_end=651
-  _globals['_REVIEWCHANGE']._serialized_start=654
-  _globals['_REVIEWCHANGE']._serialized_end=1216
-  _globals['_CHANGEREQUEST']._serialized_start=1219
-  _globals['_CHANGEREQUEST']._serialized_end=1664
-  _globals['_CHANGEREQUEST_STATE']._serialized_start=1540
-  _globals['_CHANGEREQUEST_STATE']._serialized_end=1664
-  _globals['_REVIEWTARGET']._serialized_start=1666
-  _globals['_REVIEWTARGET']._serialized_end=1747
-  _globals['_REVIEWSUBMITREQUEST']._serialized_start=1750
-  _globals['_REVIEWSUBMITREQUEST']._serialized_end=1908
-  _globals['_REVIEWSUBMITRESPONSE']._serialized_start=1911
-  _globals['_REVIEWSUBMITRESPONSE']._serialized_end=2071
-  _globals['_REVIEWLISTREQUEST']._serialized_start=2073
-  _globals['_REVIEWLISTREQUEST']._serialized_end=2198
-  _globals['_REVIEWLISTRESPONSE']._serialized_start=2200
-  _globals['_REVIEWLISTRESPONSE']._serialized_end=2319
-  _globals['_REVIEWGETREQUEST']._serialized_start=2321
-  _globals['_REVIEWGETREQUEST']._serialized_end=2423
-  _globals['_REVIEWGETRESPONSE']._serialized_start=2426
-  _globals['_REVIEWGETRESPONSE']._serialized_end=2608
-  _globals['_REVIEWDIFF']._serialized_start=2610
-  _globals['_REVIEWDIFF']._serialized_end=2688
-  _globals['_REVIEWDECISIONREQUEST']._serialized_start=2691
-  _globals['_REVIEWDECISIONREQUEST']._serialized_end=2823
-  _globals['_REVIEWDECISIONRESPONSE']._serialized_start=2826
-  _globals['_REVIEWDECISIONRESPONSE']._serialized_end=2995
-  _globals['_REVIEW']._serialized_start=2998
-  _globals['_REVIEW']._serialized_end=3590
+  _globals['_REVIEWRULEREQUEST']._serialized_end=353
+  _globals['_REVIEWRULERESPONSE']._serialized_start=355
+  _globals['_REVIEWRULERESPONSE']._serialized_end=460
+  _globals['_REVIEWLISTRULESREQUEST']._serialized_start=462
+  _globals['_REVIEWLISTRULESREQUEST']._serialized_end=542
+  _globals['_REVIEWLISTRULESRESPONSE']._serialized_start=544
+  _globals['_REVIEWLISTRULESRESPONSE']._serialized_end=666
+  _globals['_REVIEWCHANGE']._serialized_start=669
+  _globals['_REVIEWCHANGE']._serialized_end=1231
+  _globals['_CHANGEREQUEST']._serialized_start=1234
+  _globals['_CHANGEREQUEST']._serialized_end=1679
+  _globals['_CHANGEREQUEST_STATE']._serialized_start=1555
+  _globals['_CHANGEREQUEST_STATE']._serialized_end=1679
+  _globals['_REVIEWTARGET']._serialized_start=1681
+  _globals['_REVIEWTARGET']._serialized_end=1762
+  _globals['_REVIEWSUBMITREQUEST']._serialized_start=1765
+  _globals['_REVIEWSUBMITREQUEST']._serialized_end=1923
+  _globals['_REVIEWSUBMITRESPONSE']._serialized_start=1926
+  _globals['_REVIEWSUBMITRESPONSE']._serialized_end=2086
+  _globals['_REVIEWLISTREQUEST']._serialized_start=2088
+  _globals['_REVIEWLISTREQUEST']._serialized_end=2213
+  _globals['_REVIEWLISTRESPONSE']._serialized_start=2215
+  _globals['_REVIEWLISTRESPONSE']._serialized_end=2334
+  _globals['_REVIEWGETREQUEST']._serialized_start=2336
+  _globals['_REVIEWGETREQUEST']._serialized_end=2438
+  _globals['_REVIEWGETRESPONSE']._serialized_start=2441
+  _globals['_REVIEWGETRESPONSE']._serialized_end=2623
+  _globals['_REVIEWDIFF']._serialized_start=2625
+  _globals['_REVIEWDIFF']._serialized_end=2703
+  _globals['_REVIEWDECISIONREQUEST']._serialized_start=2706
+  _globals['_REVIEWDECISIONREQUEST']._serialized_end=2838
+  _globals['_REVIEWDECISIONRESPONSE']._serialized_start=2841
+  _globals['_REVIEWDECISIONRESPONSE']._serialized_end=3010
+  _globals['_REVIEW']._serialized_start=3013
+  _globals['_REVIEW']._serialized_end=3605
 # @@protoc_insertion_point(module_scope)

@@ -46,7 +46,7 @@ class ReviewRule(_message.Message):
     with_references: _builtins.bool
     """Whether the rule also covers every entry that the group refers to, directly or through other entries."""
     without_imports: _builtins.bool
-    """Whether the rule leaves out the entries that the group imports, because its principal may not manage the namespace."""
+    """The opposite of `with_references`. It is true if the principal that set the rule may not manage the namespace."""
     def __init__(
         self,
         *,
@@ -72,17 +72,20 @@ class ReviewRuleRequest(_message.Message):
     OPERATION_FIELD_NUMBER: _builtins.int
     GROUP_FIELD_NUMBER: _builtins.int
     WITH_REFERENCES_FIELD_NUMBER: _builtins.int
+    ALLOW_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     group: _builtins.str
     """Empty: the whole namespace."""
     with_references: _builtins.bool
-    """For SetRule: extend the rule to every entry that the group refers to, which needs MANAGE on the whole namespace.
-    False leaves an existing rule as it is.
-    """
+    """For SetRule: fail unless the caller has MANAGE on the whole namespace, and the rule thus covers references."""
     @_builtins.property
     def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe."""
+
+    @_builtins.property
+    def allow(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """For SetRule: as in ConfigPublishRequest."""
 
     def __init__(
         self,
@@ -91,10 +94,11 @@ class ReviewRuleRequest(_message.Message):
         operation: _common_pb2.OperationId | None = ...,
         group: _builtins.str = ...,
         with_references: _builtins.bool = ...,
+        allow: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "group", b"group", "namespace", b"namespace", "operation", b"operation", "with_references", b"with_references"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "allow", b"allow", "group", b"group", "namespace", b"namespace", "operation", b"operation", "with_references", b"with_references"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
     _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
@@ -110,7 +114,7 @@ class ReviewRuleResponse(_message.Message):
     WARNINGS_FIELD_NUMBER: _builtins.int
     WITH_REFERENCES_FIELD_NUMBER: _builtins.int
     with_references: _builtins.bool
-    """Whether the rule that was set covers references. A server that does not know them ignores the request's field."""
+    """Whether the rule that was set covers references."""
     @_builtins.property
     def header(self) -> _common_pb2.ResponseHeader: ...
     @_builtins.property
@@ -575,9 +579,7 @@ class ReviewGetResponse(_message.Message):
 
     @_builtins.property
     def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """What the approver should know: protection that the change removes, and placeholders that refer to groups without a
-        rule.
-        """
+        """What the approver should know: the harms that the request allows, and what it does to references."""
 
     def __init__(
         self,

@@ -80,7 +80,9 @@ class ReviewServicer:
     """Missing associated documentation comment in .proto file."""
 
     def SetRule(self, request, context):
-        """Requires approval for a group or a namespace. Needs the action MANAGE on it.
+        """Requires approval for a group or a namespace. Needs the action MANAGE on it. With MANAGE on the whole namespace, the rule
+        also covers the entries that the group refers to. Without, it fails with FAILED_PRECONDITION/UNSAFE_CHANGE if one of
+        them needs no approval.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

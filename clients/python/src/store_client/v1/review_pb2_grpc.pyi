@@ -37,7 +37,10 @@ class ReviewStub:
     @_typing.overload
     def __new__(cls, channel: _aio.Channel) -> ReviewAsyncStub: ...
     SetRule: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewRuleRequest, _review_pb2.ReviewRuleResponse]
-    """Requires approval for a group or a namespace. Needs the action MANAGE on it."""
+    """Requires approval for a group or a namespace. Needs the action MANAGE on it. With MANAGE on the whole namespace, the rule
+    also covers the entries that the group refers to. Without, it fails with FAILED_PRECONDITION/UNSAFE_CHANGE if one of
+    them needs no approval.
+    """
     DeleteRule: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewRuleRequest, _review_pb2.ReviewRuleResponse]
     """Removes a rule. Needs the actions MANAGE and OVERRIDE. Fails with NOT_FOUND/CONFIG_NOT_FOUND if there is none."""
     ListRules: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewListRulesRequest, _review_pb2.ReviewListRulesResponse]
@@ -63,7 +66,10 @@ class ReviewStub:
 class ReviewAsyncStub(ReviewStub):
     def __init__(self, channel: _aio.Channel) -> None: ...
     SetRule: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewRuleRequest, _review_pb2.ReviewRuleResponse]  # type: ignore[assignment]
-    """Requires approval for a group or a namespace. Needs the action MANAGE on it."""
+    """Requires approval for a group or a namespace. Needs the action MANAGE on it. With MANAGE on the whole namespace, the rule
+    also covers the entries that the group refers to. Without, it fails with FAILED_PRECONDITION/UNSAFE_CHANGE if one of
+    them needs no approval.
+    """
     DeleteRule: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewRuleRequest, _review_pb2.ReviewRuleResponse]  # type: ignore[assignment]
     """Removes a rule. Needs the actions MANAGE and OVERRIDE. Fails with NOT_FOUND/CONFIG_NOT_FOUND if there is none."""
     ListRules: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewListRulesRequest, _review_pb2.ReviewListRulesResponse]  # type: ignore[assignment]
@@ -92,7 +98,10 @@ class ReviewServicer(metaclass=_abc_1.ABCMeta):
         request: _review_pb2.ReviewRuleRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_review_pb2.ReviewRuleResponse, _abc.Awaitable[_review_pb2.ReviewRuleResponse]]:
-        """Requires approval for a group or a namespace. Needs the action MANAGE on it."""
+        """Requires approval for a group or a namespace. Needs the action MANAGE on it. With MANAGE on the whole namespace, the rule
+        also covers the entries that the group refers to. Without, it fails with FAILED_PRECONDITION/UNSAFE_CHANGE if one of
+        them needs no approval.
+        """
 
     @_abc_1.abstractmethod
     def DeleteRule(

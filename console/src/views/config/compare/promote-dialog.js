@@ -7,8 +7,9 @@ import { can } from "../../../core/session.js";
 import { openDialog } from "../../../ui/dialog.js";
 import { errorNotice, field, notice } from "../../../ui/parts.js";
 import { toast } from "../../../ui/toast.js";
-import { hasReason, pathOf } from "../entry.js";
+import { pathOf } from "../entry.js";
 import { attribution, reasonFields } from "../forms.js";
+import { harmsOf } from "../protection.js";
 import { idOf, selectedSource } from "./comparison.js";
 import { changesOf, requestPlan, stepsOf } from "./plan.js";
 import { titleOf } from "./row.js";
@@ -37,9 +38,11 @@ class PromotionDialog {
     /** Aborted when the dialog closes, which it also does if the user leaves the page or signs in under another name. */
     #closed = new AbortController();
     #update = () => {};
-    #options = { force: false, override: false };
+    #options = { allow: false, override: false };
     /** The options that a plan has turned out to need. */
-    #offered = { force: false, override: false };
+    #offered = { allow: false, override: false };
+    /** @type {string[]} the harms for which a plan has been refused */
+    #harms = [];
     /** @type {Plan | undefined} set only while it matches the options, and no step has been sent */
     #plan;
     /** @type {unknown} */
@@ -83,11 +86,16 @@ class PromotionDialog {
         return this.#outdated;
     }
 
+    get #allowed() {
+        return this.#options.allow ? this.#harms : [];
+    }
+
     /** Fails if the plan has a change that the user has not selected. */
     async #request() {
         const { to } = this.#sides;
         const { prune, lists } = await this.#source;
-        const plan = await requestPlan({ namespace: to, prune, ...this.#options }, lists, this.#closed.signal);
+        const options = { namespace: to, prune, override: this.#options.override, allow: this.#allowed };
+        const plan = await requestPlan(options, lists, this.#closed.signal);
         const other = changesOf(plan).find((item) => !this.#ids.has(idOf(item)));
         if (!other) return plan;
         this.#outdated = true;
@@ -104,7 +112,8 @@ class PromotionDialog {
             const ruled = this.#plan.steps.some((step) => step.needs_approval);
             this.#offered.override ||= ruled && can("override", "configuration", this.#sides.to);
         } catch (failure) {
-            this.#offered.force ||= hasReason(failure, "PLACEHOLDER_UNRESOLVED");
+            if (!this.#options.allow) this.#harms = harmsOf(failure);
+            this.#offered.allow = this.#harms.length > 0;
             this.#refusal = failure;
         }
         this.#busy = "";
@@ -113,7 +122,7 @@ class PromotionDialog {
 
     #body() {
         const { from, to } = this.#sides;
-        /** @type {(name: "force" | "override", label: string) => unknown} */
+        /** @type {(name: "allow" | "override", label: string) => unknown} */
         const option = (name, label) => {
             const toggle = () => {
                 this.#options[name] = !this.#options[name];
@@ -127,7 +136,7 @@ class PromotionDialog {
                 The selection from <strong>${from}</strong> is written to the namespace <strong>${to}</strong>.
             </p>
             ${this.#plan ? effects(this.#plan, this.#ids) : errorNotice(this.#refusal)} ${this.#duplicates}
-            ${option("force", "Force the promotion, although it leaves entries with broken references")}
+            ${option("allow", `Force the promotion, although it does this harm: ${this.#harms.join(", ")}`)}
             ${option("override", "This is an emergency: skip the approval")}
             ${this.#options.override ? field("Reason for the override", reason, "Recorded in the history and in the audit log.") : nothing}
             ${reasonFields(`Promoted from ${from}`)}
@@ -143,7 +152,7 @@ class PromotionDialog {
         if (!plan?.steps.length) throw new Error("There is no plan to promote.");
         const namespace = this.#sides.to;
         const override_reason = String(values.get("override") ?? "");
-        const shared = { namespace, ...attribution(values), force: this.#options.force, override_reason };
+        const shared = { namespace, ...attribution(values), allow: this.#allowed, override_reason };
         const total = changesOf(plan).length;
         const done = { written: 0, requested: 0, withdrawn: /** @type {string[]} */ ([]) };
         this.#busy = "Writing…";

@@ -101,7 +101,7 @@ def outsiders(what, file, good):
 def policy(mode):
     with open(f"{folder}/{SERVICE}.yaml", "w") as file:
         file.write(f"service: {SERVICE}\n" + (f"tls: {{mode: {mode}}}\n" if mode else ""))
-    run("traffic", "apply", "-f", file.name)
+    run("traffic", "apply", "-f", file.name, "--allow", "lost-protection")
 
 
 def shown(port):

@@ -7,6 +7,7 @@ import dev.store.api.access.Mode;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.GrayRule;
+import dev.store.api.configuration.Harm;
 import dev.store.api.configuration.StagedConfig;
 import dev.store.api.error.StoreException;
 import dev.store.testing.EmbeddedStore;
@@ -302,7 +303,12 @@ class ConfigImportTest {
     }
 
     private void publish(String entry, String content) {
-        namespace.client().config().publish(draft(entry, content)).join();
+        namespace
+                .client()
+                .config()
+                .allowing(Harm.values())
+                .publish(draft(entry, content))
+                .join();
     }
 
     private static Draft draft(String entry, String content) {

@@ -8,6 +8,7 @@ import dev.store.api.configuration.ConfigClient;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.GrayRule;
+import dev.store.api.configuration.Harm;
 import dev.store.testing.TestNamespace;
 import dev.store.testing.junit.StoreTest;
 import java.io.IOException;
@@ -68,7 +69,7 @@ class RefreshTest {
     @BeforeEach
     void writeLocalConfiguration(TestNamespace namespace) throws IOException {
         this.namespace = namespace;
-        this.config = namespace.client().config();
+        this.config = namespace.client().config().allowing(Harm.values());
         Files.writeString(
                 directory.resolve("application.properties"),
                 "spring.config.import=store:\nspring.profiles.active=prod");

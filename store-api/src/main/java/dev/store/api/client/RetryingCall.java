@@ -300,7 +300,7 @@ abstract class RetryingCall<Q, R, T> extends CompletableFuture<T> implements Ope
         // No default branch, so that a new error code is a compile error here.
         return switch (code) {
             case APPROVAL_REQUIRED, REQUEST_NOT_FOUND, REQUEST_CLOSED, BACKUP_FAILED -> true;
-            case REGION_NOT_FOUND, LINK_FAILED, READ_ONLY_COPY -> true;
+            case REGION_NOT_FOUND, LINK_FAILED, READ_ONLY_COPY, UNSAFE_CHANGE -> true;
             case INVALID_ARGUMENT, DUPLICATE_KEY, TOO_LARGE, RESULT_TOO_LARGE -> true;
             case KEY_NOT_FOUND,
                     LEASE_NOT_FOUND,

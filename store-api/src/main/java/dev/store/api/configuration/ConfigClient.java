@@ -31,6 +31,7 @@ import dev.store.api.v1.ConfigStartGrayRequest;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
@@ -43,11 +44,22 @@ public final class ConfigClient {
     private static final Duration POLL = Duration.ofMillis(200);
 
     private final Calls calls;
+    private final List<String> allow;
 
     /** Use {@link dev.store.api.client.StoreClient#config()}. */
     @Internal
     public ConfigClient(Calls calls) {
+        this(calls, List.of());
+    }
+
+    private ConfigClient(Calls calls, List<String> allow) {
         this.calls = calls;
+        this.allow = allow;
+    }
+
+    /** Returns a client whose writes may do these harms, which Store otherwise refuses. Each of its writes is audited. */
+    public ConfigClient allowing(Harm... harms) {
+        return new ConfigClient(calls, Arrays.stream(harms).map(Harm::id).toList());
     }
 
     /** The newest version of an entry; CONFIG_NOT_FOUND if it does not exist. */
@@ -108,8 +120,9 @@ public final class ConfigClient {
         return calls.mutation(
                         ConfigGrpc.getPublishMethod(),
                         operation -> {
-                            ConfigPublishRequest.Builder request =
-                                    release.toProto().toBuilder().setNamespace(calls.namespace());
+                            ConfigPublishRequest.Builder request = release.toProto().toBuilder()
+                                    .setNamespace(calls.namespace())
+                                    .addAllAllow(allow);
                             return operation == null
                                     ? request.build()
                                     : request.setOperation(operation).build();
@@ -127,6 +140,7 @@ public final class ConfigClient {
                         operation -> {
                             ConfigRollbackRequest.Builder request = ConfigRollbackRequest.newBuilder()
                                     .setNamespace(calls.namespace())
+                                    .addAllAllow(allow)
                                     .setKey(key)
                                     .setToVersion(toVersion)
                                     .setComment(comment);
@@ -146,6 +160,7 @@ public final class ConfigClient {
                         operation -> {
                             ConfigDeleteRequest.Builder request = ConfigDeleteRequest.newBuilder()
                                     .setNamespace(calls.namespace())
+                                    .addAllAllow(allow)
                                     .addDeletions(ConfigDeletion.newBuilder().setKey(key));
                             return operation == null
                                     ? request.build()
@@ -213,6 +228,7 @@ public final class ConfigClient {
         int slash = target.indexOf('/');
         ConfigSetSchemaRequest.Builder set = ConfigSetSchemaRequest.newBuilder()
                 .setNamespace(calls.namespace())
+                .addAllAllow(allow)
                 .setGroup(slash < 0 ? target : target.substring(0, slash))
                 .setName(slash < 0 ? "" : target.substring(slash + 1))
                 .setSchema(ByteString.copyFromUtf8(schema));
@@ -236,15 +252,24 @@ public final class ConfigClient {
 
     /**
      * Starts a canary release that aborts by itself once this many of the selected instances have rejected the version.
+     * While access control is enforced, use the overload that names principals.
      *
      * @param rejections 1 to 100; 0 means never
      * @return the number of the canary version
      */
     public CompletableFuture<Long> startGray(Draft draft, GrayRule rule, int rejections) {
+        return startGray(draft, rule, rejections, List.of());
+    }
+
+    /** Like the other overload, but counts only the rejections of these principals, such as {@code token:pay}. */
+    public CompletableFuture<Long> startGray(Draft draft, GrayRule rule, int rejections, List<String> principals) {
         return startGray(
                 draft,
                 rule,
-                ConfigStartGrayRequest.newBuilder().setAutoAbort(rejections).build());
+                ConfigStartGrayRequest.newBuilder()
+                        .setAutoAbort(rejections)
+                        .addAllRejectionsFrom(principals)
+                        .build());
     }
 
     private CompletableFuture<Long> startGray(Draft draft, GrayRule rule, ConfigStartGrayRequest options) {
@@ -253,6 +278,7 @@ public final class ConfigClient {
                         operation -> {
                             ConfigStartGrayRequest.Builder request = options.toBuilder()
                                     .setNamespace(calls.namespace())
+                                    .addAllAllow(allow)
                                     .setDraft(draft.toProto())
                                     .setRule(rule.toProto());
                             return operation == null
@@ -285,6 +311,7 @@ public final class ConfigClient {
             MethodDescriptor<ConfigEndGrayRequest, ConfigGrayResponse> method, String entry) {
         ConfigEndGrayRequest.Builder end = ConfigEndGrayRequest.newBuilder()
                 .setNamespace(calls.namespace())
+                .addAllAllow(allow)
                 .setKey(key(entry));
         return calls.mutation(
                         method,

@@ -152,7 +152,9 @@ public enum ErrorCode {
     /** The source of a link cannot be used, or the change of a link or an import is unsafe. */
     LINK_FAILED(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE),
     /** The group is a copy from another region; details {@code group} and {@code home}. */
-    READ_ONLY_COPY(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE);
+    READ_ONLY_COPY(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE),
+    /** The write of configuration would do a harm that its request does not allow; detail {@code allow}. */
+    UNSAFE_CHANGE(Status.Code.FAILED_PRECONDITION, false, Outcome.DEFINITE);
 
     /** Whether an error guarantees that nothing was changed. */
     public enum Outcome {

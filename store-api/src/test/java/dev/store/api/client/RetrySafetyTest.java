@@ -158,6 +158,7 @@ class RetrySafetyTest {
                         ErrorCode.REGION_NOT_FOUND,
                         ErrorCode.LINK_FAILED,
                         ErrorCode.READ_ONLY_COPY,
+                        ErrorCode.UNSAFE_CHANGE,
                         ErrorCode.LOCK_NOT_HELD,
                         ErrorCode.LOCK_MISMATCH,
                         ErrorCode.LATCH_NOT_FOUND,

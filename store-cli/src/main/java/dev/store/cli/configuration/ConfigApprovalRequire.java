@@ -16,7 +16,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "require",
         header = "Require approval for the changes of a group or namespace.",
-        description = "The rule covers entries, canary releases, schemas and retention. Needs the action manage.")
+        description =
+                "The rule covers entries, canary releases, schemas and retention, and the entries that they use through"
+                        + " placeholders and imports. Needs the action manage, for those entries on the whole namespace.")
 final class ConfigApprovalRequire extends CallCommand {
     @Mixin
     final ApprovalRuleTarget target = new ApprovalRuleTarget();
@@ -25,8 +27,11 @@ final class ConfigApprovalRequire extends CallCommand {
             names = "--with-references",
             order = 2,
             description =
-                    "Also cover every entry that the group uses through placeholders, even one that is still missing.")
+                    "Fail without the action manage on the whole namespace, even if the group uses no other entry yet.")
     boolean withReferences;
+
+    @Mixin
+    final AllowOption allow = new AllowOption();
 
     ConfigApprovalRequire(Context context) {
         super(context);
@@ -38,6 +43,7 @@ final class ConfigApprovalRequire extends CallCommand {
                 ReviewMethods.setRule(),
                 target.request(namespace()).toBuilder()
                         .setWithReferences(withReferences)
+                        .addAllAllow(allow.harms)
                         .build());
         ContentWarnings.fromServer(context, response.getWarningsList());
         if (withReferences && !response.getWithReferences()) {

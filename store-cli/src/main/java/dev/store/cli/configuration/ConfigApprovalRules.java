@@ -24,7 +24,7 @@ final class ConfigApprovalRules extends CallCommand {
             .cell(
                     "GROUP",
                     rule -> (rule.getGroup().isEmpty() ? "(all)" : rule.getGroup())
-                            + (rule.getWithReferences() ? " (with references)" : ""))
+                            + (rule.getWithReferences() || rule.getGroup().isEmpty() ? "" : " (without references)"))
             .time("SINCE", "set_at_ms", ReviewRule::getSetAtMs)
             .text(
                     "WHO",

@@ -58,6 +58,7 @@ final class ConfigDelete extends CallCommand {
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setOverrideReason(review.overrideReason())
+                .addAllAllow(protection.allowed())
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment);
         for (String entry : entries) {
@@ -72,8 +73,8 @@ final class ConfigDelete extends CallCommand {
         }
         ConfigDeleteResponse response = protection.send(
                 context,
-                keep -> client.unary(
-                        ConfigMethods.delete(), request.setKeepProtection(keep).build()),
+                confirmed -> client.unary(
+                        ConfigMethods.delete(), request.addAllAllow(confirmed).build()),
                 ConfigDeleteResponse::getWarningsList);
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), false);
         return ExitCode.OK;

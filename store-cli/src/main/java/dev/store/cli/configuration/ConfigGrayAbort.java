@@ -24,7 +24,7 @@ final class ConfigGrayAbort extends ConfigGrayChange {
                 entry,
                 protection.send(
                         context,
-                        keep -> client.unary(ConfigMethods.abortGray(), endRequest(entry, keep)),
+                        confirmed -> client.unary(ConfigMethods.abortGray(), endRequest(entry, confirmed)),
                         ConfigGrayResponse::getWarningsList),
                 "aborted");
     }

@@ -9,6 +9,7 @@ import dev.store.cli.command.OperationIds;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -30,16 +31,18 @@ abstract class ConfigGrayChange extends CallCommand {
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setRule(rule.rule())
+                .addAllAllow(protection.allowed())
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment);
     }
 
-    final ConfigEndGrayRequest endRequest(String entry, boolean keepProtection) {
+    final ConfigEndGrayRequest endRequest(String entry, List<String> confirmed) {
         return ConfigEndGrayRequest.newBuilder()
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setKey(ConfigText.key(entry))
-                .setKeepProtection(keepProtection)
+                .addAllAllow(protection.allowed())
+                .addAllAllow(confirmed)
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment)
                 .build();

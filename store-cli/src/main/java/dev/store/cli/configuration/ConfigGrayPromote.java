@@ -1,10 +1,8 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigGrayResponse;
-import dev.store.api.v1.ConfigReceiptsResponse;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
@@ -26,6 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "promote",
         header = "Promote the canary version to all instances.",
         description = {
+            "A version that an instance has rejected is not promoted, unless you pass --allow rejected-version.",
             "With --wait, the command first waits until all selected instances run the canary version, and keep"
                     + " running it for the --soak time."
                     + " If they do not, if there is none, or if one has rejected it, nothing"
@@ -83,16 +82,14 @@ final class ConfigGrayPromote extends ConfigGrayChange {
                             + "`. Correct the version, wait longer, or abort the release.",
                     ExitCode.UNAVAILABLE);
         }
-        if (wait == null) {
-            warnOfRejections(rolloutStatus);
-        }
+
         long tested = rolloutStatus.awaited().getGrayVersion();
         if (review.isRequest()) {
-            return review.submit(this, client, ReviewChange.newBuilder().setPromoteGray(request(tested, false)));
+            return review.submit(this, client, ReviewChange.newBuilder().setPromoteGray(request(tested, List.of())));
         }
         ConfigGrayResponse response = protection.send(
                 context,
-                keep -> client.unary(ConfigMethods.promoteGray(), request(tested, keep)),
+                confirmed -> client.unary(ConfigMethods.promoteGray(), request(tested, confirmed)),
                 ConfigGrayResponse::getWarningsList);
         int code = print(entry, response, "promoted");
         late = millis > 0 ? rolloutStatus.await(deadline + soakNanos, false) : "";
@@ -103,22 +100,9 @@ final class ConfigGrayPromote extends ConfigGrayChange {
         return ExitCode.NO;
     }
 
-    private void warnOfRejections(RolloutStatus rolloutStatus) {
-        ConfigReceiptsResponse status;
-        try {
-            status = rolloutStatus.fetch();
-        } catch (StoreException e) {
-            // A promotion without --wait needs no permission to read, and reports any other problem itself.
-            return;
-        }
-        if (status.getRejectedByCount() > 0) {
-            ContentWarnings.fromServer(context, List.of(RolloutStatus.rejected(status)));
-        }
-    }
-
     /** Requires the version that was waited for, because another user may have replaced it since. */
-    private ConfigEndGrayRequest request(long tested, boolean keepProtection) {
-        ConfigEndGrayRequest request = endRequest(entry, keepProtection).toBuilder()
+    private ConfigEndGrayRequest request(long tested, List<String> confirmed) {
+        ConfigEndGrayRequest request = endRequest(entry, confirmed).toBuilder()
                 .setOverrideReason(review.overrideReason())
                 .build();
         return tested == 0 || request.hasExpectedVersion()

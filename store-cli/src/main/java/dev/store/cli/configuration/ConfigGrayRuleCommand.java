@@ -36,9 +36,9 @@ final class ConfigGrayRuleCommand extends ConfigGrayChange {
         }
         ConfigGrayResponse response = protection.send(
                 context,
-                keep -> client.unary(
+                confirmed -> client.unary(
                         ConfigMethods.startGray(),
-                        request.setKeepProtection(keep).build()),
+                        request.addAllAllow(confirmed).build()),
                 ConfigGrayResponse::getWarningsList);
         return print(entry, response, "gray");
     }

@@ -61,7 +61,8 @@ final class ConfigGrayStart extends ConfigGrayChange {
             paramLabel = "PRINCIPAL",
             order = 22,
             description = "Count only the rejections of this user or token:NAME; may be repeated."
-                    + " Default: the setting of the active canary release, else every reader.")
+                    + " Default: the setting of the active canary release, else every reader."
+                    + " An automatic abort needs it while access control is enforced.")
     List<String> rejectionsFrom = new ArrayList<>();
 
     ConfigGrayStart(Context context) {
@@ -82,11 +83,11 @@ final class ConfigGrayStart extends ConfigGrayChange {
         }
         ConfigGrayResponse response = protection.send(
                 context,
-                keep -> client.unary(
+                confirmed -> client.unary(
                         ConfigMethods.startGray(),
-                        request.setDraft(draft).setKeepProtection(keep).build()),
+                        request.setDraft(draft).addAllAllow(confirmed).build()),
                 ConfigGrayResponse::getWarningsList);
-        ContentWarnings.emptyCanary(context, namespace(), draft);
+
         return print(target.entry, response, "gray");
     }
 }

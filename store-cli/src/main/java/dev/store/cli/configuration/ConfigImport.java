@@ -1,6 +1,7 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.Limits;
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigApplyRequest;
@@ -87,7 +88,8 @@ final class ConfigImport extends CallCommand {
             throw new IllegalArgumentException(
                     "directory: " + directory + " has no entries (expected: GROUP/NAME files)");
         }
-        Releases releases = plan(client, drafts);
+        Releases releases =
+                protection.send(context, confirmed -> plan(client, drafts, confirmed), planned -> List.of());
         if (releases.writes.size() > 1) {
             context.err()
                     .println("store: " + releases.writes.size()
@@ -96,13 +98,12 @@ final class ConfigImport extends CallCommand {
         drafts.forEach(draft -> ContentWarnings.envAsProperties(context, draft, null));
         drafts.forEach(draft -> ContentWarnings.unreadableBySpring(context, draft));
         if (dryRun) {
-            ContentWarnings.emptied(context, namespace(), drafts, releases.outcomes, true);
             ConfigText.printOutcomes(this, releases.revision, releases.outcomes, true);
         } else if (review.isRequest()) {
             review.submit(this, client, releases.writes);
             releases.plan.ifPresent(PlanExecutor::requireNothingWaits);
         } else {
-            publish(client, drafts, releases);
+            publish(client, releases);
         }
         return ExitCode.OK;
     }
@@ -116,12 +117,14 @@ final class ConfigImport extends CallCommand {
     private record Releases(
             List<ReviewChange> writes, List<ConfigOutcome> outcomes, long revision, Optional<ChangePlan> plan) {}
 
-    private Releases plan(BlockingClient client, List<ConfigDraft> drafts) {
+    private Releases plan(BlockingClient client, List<ConfigDraft> drafts, List<String> confirmed) {
         ConfigApplyRequest template = ConfigApplyRequest.newBuilder()
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment)
                 .setOverrideReason(review.overrideReason())
                 .setForce(force.force)
+                .addAllAllow(protection.allowed())
+                .addAllAllow(confirmed)
                 .setAllowUnresolved(true)
                 .build();
         ConfigSource.Builder source = ConfigSource.newBuilder().setDraftsOnly(true);
@@ -168,7 +171,11 @@ final class ConfigImport extends CallCommand {
             ConfigPublishRequest.Builder request = OlderMembers.publish(namespace(), template, batch);
             writes.add(form.apply(ReviewChange.newBuilder().setPublish(request).build()));
             ConfigPublishResponse response = client.unary(
-                    ConfigMethods.publish(), request.setDryRun(true).build());
+                    ConfigMethods.publish(),
+                    // The target of a reference may be in another batch.
+                    request.setDryRun(true)
+                            .addAllow(Harm.BROKEN_REFERENCES.id())
+                            .build());
             ContentWarnings.fromServer(context, response.getWarningsList());
             outcomes.addAll(response.getOutcomesList());
             revision = response.getHeader().getRevision();
@@ -188,7 +195,7 @@ final class ConfigImport extends CallCommand {
     }
 
     /** Publishes the releases and reports each one immediately, because the next one may fail. */
-    private void publish(BlockingClient client, List<ConfigDraft> drafts, Releases releases) throws IOException {
+    private void publish(BlockingClient client, Releases releases) throws IOException {
         List<ConfigOutcome> done = releases.outcomes.stream()
                 .filter(outcome -> releases.plan.isPresent() && !outcome.getChanged())
                 .collect(Collectors.toCollection(ArrayList::new));
@@ -197,7 +204,6 @@ final class ConfigImport extends CallCommand {
             ConfigApplyResponse response = send(client, releases.writes, i);
             revision = response.getHeader().getRevision();
             done.addAll(response.getOutcomesList());
-            ContentWarnings.emptied(context, namespace(), drafts, response.getOutcomesList(), false);
             if (!json()) {
                 print(revision, done);
             }
@@ -213,11 +219,10 @@ final class ConfigImport extends CallCommand {
         outcomes.clear();
     }
 
-    private ConfigApplyResponse send(BlockingClient client, List<ReviewChange> writes, int index) throws IOException {
+    private ConfigApplyResponse send(BlockingClient client, List<ReviewChange> writes, int index) {
         try {
             // The warnings of the validation are enough.
-            return protection.send(
-                    context, keep -> PlanExecutor.send(client, writes.get(index), keep), response -> List.of());
+            return PlanExecutor.send(client, writes.get(index));
         } catch (StoreException e) {
             if (index == 0) {
                 throw e;

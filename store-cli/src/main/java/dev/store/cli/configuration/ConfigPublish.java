@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.configuration.Harm;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
@@ -81,6 +82,7 @@ final class ConfigPublish extends CallCommand {
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setOverrideReason(review.overrideReason())
+                .addAllAllow(protection.allowed())
                 .addDrafts(options.expecting(options.draft(context, target.entry, target.content), client, namespace())
                         .setPlain(plain))
                 .setAuthor(authorOptions.author(context))
@@ -97,20 +99,19 @@ final class ConfigPublish extends CallCommand {
         if (review.isRequest() && !dryRun) {
             return review.submit(this, client, ReviewChange.newBuilder().setPublish(request));
         }
-        if (options.secret && !dryRun && !protection.yes) {
-            SecretChange.confirm(context, client, request.build());
+        if (options.secret && !dryRun && !protection.yes && SecretChange.confirm(context, client, request.build())) {
+            request.addAllow(Harm.LOST_READERS.id());
         }
         ConfigPublishResponse response = protection.send(
                 context,
-                keep -> client.unary(
-                        ConfigMethods.publish(),
-                        request.setKeepProtection(keep && !dryRun).build()),
+                confirmed -> client.unary(
+                        ConfigMethods.publish(), request.addAllAllow(confirmed).build()),
                 ConfigPublishResponse::getWarningsList);
         if (plain && !dryRun) {
             SecretChange.requirePlain(client, request.build(), response);
         }
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), dryRun);
-        ContentWarnings.emptied(context, namespace(), request.getDraftsList(), response.getOutcomesList(), dryRun);
+
         return ExitCode.OK;
     }
 }

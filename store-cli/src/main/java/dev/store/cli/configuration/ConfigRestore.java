@@ -57,6 +57,9 @@ public final class ConfigRestore implements RestorePlan {
         final ForceOption force = new ForceOption();
 
         @Mixin
+        final AllowOption allow = new AllowOption();
+
+        @Mixin
         final ReviewOptions review = new ReviewOptions();
 
         public List<String> groups() {
@@ -156,6 +159,7 @@ public final class ConfigRestore implements RestorePlan {
                 .setComment(comment)
                 .setOverrideReason(options.review.overrideReason())
                 .setForce(options.force.force)
+                .addAllAllow(options.allow.harms)
                 .setAllowUnresolved(true)
                 .build();
         PlanClient tried;
@@ -178,7 +182,7 @@ public final class ConfigRestore implements RestorePlan {
         } while (found == null);
         this.planner = tried;
         this.plan = found;
-        new PlanPrinter(command.context, wanted, plan).warn(target.name());
+        ContentWarnings.fromServer(command.context, plan.warnings());
         plan.items().forEach(item -> inspect(item, selection.secrets));
         if (plan.steps().stream().anyMatch(step -> step.kind().getWaits())) {
             leftOut.add("changes that depend on a request: restore again after its approval");

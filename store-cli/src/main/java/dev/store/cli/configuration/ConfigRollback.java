@@ -61,6 +61,7 @@ final class ConfigRollback extends CallCommand {
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setOverrideReason(review.overrideReason())
+                .addAllAllow(protection.allowed())
                 .setKey(ConfigText.key(entry))
                 .setToVersion(ShortNumbers.version(client, namespace(), entry, version))
                 .setAuthor(authorOptions.author(context))
@@ -73,9 +74,8 @@ final class ConfigRollback extends CallCommand {
         }
         ConfigPublishResponse response = protection.send(
                 context,
-                keep -> client.unary(
-                        ConfigMethods.rollback(),
-                        request.setKeepProtection(keep).build()),
+                confirmed -> client.unary(
+                        ConfigMethods.rollback(), request.addAllAllow(confirmed).build()),
                 ConfigPublishResponse::getWarningsList);
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), false);
         return ExitCode.OK;

@@ -56,6 +56,9 @@ final class ConfigSchemaSet extends CallCommand {
     @Mixin
     final ReviewOptions review = new ReviewOptions();
 
+    @Mixin
+    final AllowOption allow = new AllowOption();
+
     ConfigSchemaSet(Context context) {
         super(context);
     }
@@ -70,6 +73,7 @@ final class ConfigSchemaSet extends CallCommand {
                 .setName(ConfigTarget.of(target).name())
                 .setSchema(Input.file(context, file, Limits.CONFIG_SCHEMA_BYTES))
                 .setForce(force)
+                .addAllAllow(allow.harms)
                 .setDryRun(dryRun)
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment)

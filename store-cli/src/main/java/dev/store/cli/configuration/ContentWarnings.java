@@ -1,22 +1,14 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigDraft;
-import dev.store.api.v1.ConfigKey;
-import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigType;
 import dev.store.cli.command.Context;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Warns on standard error about content that is valid but was probably published by mistake. */
 final class ContentWarnings {
-    /** The serialized forms of a document without values. */
-    private static final Set<String> EMPTY_DOCUMENTS = Set.of("", "{}", "[]", "null", "~");
-
     private static final Pattern ENV_FILE = Pattern.compile("(.*/)?\\.env(\\.[^/]*)?|.*\\.env");
     private static final Pattern ENV_ASSIGNMENT = Pattern.compile("(export +)?[A-Z_][A-Z0-9_]*=.*");
 
@@ -27,40 +19,9 @@ final class ContentWarnings {
 
     private ContentWarnings() {}
 
-    /** Warns about each draft without values that replaced an earlier version, or would do so in a dry run. */
-    static void emptied(
-            Context context, String namespace, List<ConfigDraft> drafts, List<ConfigOutcome> outcomes, boolean dryRun) {
-        Map<ConfigKey, ConfigDraft> byKey = new HashMap<>();
-        drafts.forEach(draft -> byKey.put(draft.getKey(), draft));
-        for (ConfigOutcome outcome : outcomes) {
-            ConfigDraft draft = byKey.get(outcome.getKey());
-            boolean emptied =
-                    outcome.getChanged() && outcome.getPreviousVersion() > 0 && draft != null && isEmpty(draft);
-            if (emptied) {
-                String entry = ConfigText.name(outcome.getKey());
-                String consequence = dryRun
-                        ? "its subscribers would lose all values"
-                        : "its subscribers lose all values; to undo this, run `store config rollback " + entry + " "
-                                + outcome.getPreviousVersion() + flag(namespace) + "`";
-                warn(context, "the new content of " + entry + " is empty, so " + consequence);
-            }
-        }
-    }
-
     /** Prints the warnings of a response. */
     static void fromServer(Context context, List<String> warnings) {
         warnings.forEach(warning -> warn(context, warning.replaceAll("\\p{Cc}", "?")));
-    }
-
-    /** Warns if the draft of a canary release has no values. */
-    static void emptyCanary(Context context, String namespace, ConfigDraft draft) {
-        if (isEmpty(draft)) {
-            String entry = ConfigText.name(draft.getKey());
-            warn(
-                    context,
-                    "the new content of " + entry + " is empty, so the chosen subscribers lose all values; to undo"
-                            + " this, run `store config gray abort " + entry + flag(namespace) + "`");
-        }
     }
 
     /**
@@ -104,14 +65,6 @@ final class ContentWarnings {
         }
     }
 
-    private static boolean isEmpty(ConfigDraft draft) {
-        if (draft.getType() == ConfigType.CONFIG_TYPE_TEXT && !draft.getKeepType()) {
-            return text(draft).isBlank();
-        }
-        // Without --type, text is only a guess: the entry keeps the type of its previous version.
-        return EMPTY_DOCUMENTS.contains(String.join("", valueLines(draft)).replaceAll("\\s", ""));
-    }
-
     /** Returns the lines that are not blank, comments or YAML document markers. */
     private static List<String> valueLines(ConfigDraft draft) {
         boolean properties = draft.getType() == ConfigType.CONFIG_TYPE_PROPERTIES;
@@ -128,10 +81,6 @@ final class ContentWarnings {
 
     private static String text(ConfigDraft draft) {
         return draft.getContent().toStringUtf8().replace("\ufeff", "");
-    }
-
-    private static String flag(String namespace) {
-        return namespace.isEmpty() ? "" : " -n " + namespace;
     }
 
     private static void warn(Context context, String message) {

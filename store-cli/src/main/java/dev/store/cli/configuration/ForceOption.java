@@ -4,9 +4,6 @@ import picocli.CommandLine.Option;
 
 /** The option of a command that applies a plan of configuration. */
 final class ForceOption {
-    @Option(
-            names = "--force",
-            order = 24,
-            description = "Apply the changes even if they leave a placeholder or a Spring import without its target.")
+    @Option(names = "--force", order = 24, description = "The same as --allow broken-references.")
     boolean force;
 }

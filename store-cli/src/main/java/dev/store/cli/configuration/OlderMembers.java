@@ -2,6 +2,7 @@ package dev.store.cli.configuration;
 
 import com.google.protobuf.MessageLite;
 import dev.store.api.Limits;
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.plan.PlanComparison;
@@ -155,7 +156,10 @@ final class OlderMembers {
     /** With new schemas, a batch might have no room for them, so each draft is sent alone. */
     private void dryRun(List<ConfigDraft> drafts, ConfigApplyRequest all) {
         for (List<ConfigDraft> batch : batches(drafts, all.getSchemasCount() > 0 ? 1 : Limits.CONFIG_RELEASE_ENTRIES)) {
-            ConfigPublishRequest.Builder request = publish(batch).setDryRun(true);
+            ConfigPublishRequest.Builder request = publish(batch)
+                    .setDryRun(true)
+                    // The target of a reference may be in another batch.
+                    .addAllow(Harm.BROKEN_REFERENCES.id());
             all.getSchemasList().stream()
                     .filter(schema -> covers(schema, batch.get(0)))
                     .forEach(schema -> request.addAssumedSchemas(ConfigSchema.newBuilder()
@@ -218,7 +222,8 @@ final class OlderMembers {
                     .addAllDeletions(batch)
                     .setAuthor(template.getAuthor())
                     .setComment(comment)
-                    .setOverrideReason(template.getOverrideReason());
+                    .setOverrideReason(template.getOverrideReason())
+                    .addAllAllow(template.getAllowList());
             steps.accept(ReviewChange.newBuilder().setDelete(request), batch.size());
         }
         return writes;
@@ -243,6 +248,7 @@ final class OlderMembers {
                 .setGroup(schema.getGroup())
                 .setName(schema.getName())
                 .setSchema(schema.getSchema())
+                .addAllAllow(template.getAllowList())
                 .setAuthor(template.getAuthor())
                 .setOverrideReason(template.getOverrideReason())
                 .setExpectedRevision(schema.getExpectedRevision());
@@ -260,6 +266,7 @@ final class OlderMembers {
                 .setAuthor(template.getAuthor())
                 .setComment(template.getComment())
                 .setOverrideReason(template.getOverrideReason())
+                .addAllAllow(template.getAllowList())
                 .setAllowUnknownServices(true);
     }
 

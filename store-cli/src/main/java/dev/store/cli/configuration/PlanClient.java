@@ -2,6 +2,7 @@ package dev.store.cli.configuration;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MessageLite;
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.plan.PlanSource;
@@ -72,7 +73,7 @@ record PlanClient(
                     throw e;
                 }
                 if (!target.client().skipMember()) {
-                    warnUnchecked(e);
+                    requireChecked(e);
                     return otherwise.apply(tooLarge ? this::checked : UnaryOperator.identity());
                 }
             }
@@ -92,7 +93,7 @@ record PlanClient(
                 .build();
     }
 
-    private void warnUnchecked(StoreException cause) {
+    private void requireChecked(StoreException cause) {
         if (options.getMode() == ConfigPlanRequest.Mode.MODE_COMPARE) {
             return;
         }
@@ -102,8 +103,13 @@ record PlanClient(
         } else if (options.getPrune()
                 || source.getDraftsList().stream()
                         .anyMatch(draft -> draft.getContent().toStringUtf8().contains("${"))) {
-            ContentWarnings.fromServer(
-                    context, List.of("references are not checked: the members are of an earlier version"));
+            String unchecked = "references are not checked: the members are of an earlier version";
+            if (!template.getAllowList().contains(Harm.UNCHECKED.id())) {
+                throw new StoreException(
+                        ErrorCode.UNSAFE_CHANGE,
+                        unchecked + "; to make the change anyway, pass --allow " + Harm.UNCHECKED.id());
+            }
+            ContentWarnings.fromServer(context, List.of(unchecked));
         }
     }
 
@@ -112,6 +118,7 @@ record PlanClient(
         ConfigPlanRequest.Builder request = options.toBuilder()
                 .setNamespace(target.name())
                 .setForce(template.getForce())
+                .addAllAllow(template.getAllowList())
                 .setAllowUnresolved(template.getAllowUnresolved())
                 .setUploadId(UUID.randomUUID().toString())
                 .setParts(parts.size())

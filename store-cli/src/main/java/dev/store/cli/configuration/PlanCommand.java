@@ -58,6 +58,9 @@ abstract class PlanCommand extends CallCommand {
     final ForceOption force = new ForceOption();
 
     @Mixin
+    final AllowOption allow = new AllowOption();
+
+    @Mixin
     final ChangeAuthorOptions authorOptions = new ChangeAuthorOptions();
 
     @Mixin
@@ -99,7 +102,7 @@ abstract class PlanCommand extends CallCommand {
         PlanClient client = client(source, target);
         ChangePlan plan = plan(source, client);
         PlanPrinter printer = new PlanPrinter(context, source.set, plan);
-        printer.warn(target.name());
+        ContentWarnings.fromServer(context, plan.warnings());
         ContentWarnings.fromServer(context, LeftoverRequests.warnings(client, plan));
         if (expectedPlan != null && !expectedPlan.equals(plan.id()) && !plan.isEmpty()) {
             throw new LocalFailure(
@@ -144,6 +147,7 @@ abstract class PlanCommand extends CallCommand {
                 .setComment(comment(source.origin))
                 .setOverrideReason(review.overrideReason())
                 .setForce(force.force)
+                .addAllAllow(allow.harms)
                 .build();
         ConfigSource wanted =
                 selection.source(source.set).addAllScope(source.groups).build();

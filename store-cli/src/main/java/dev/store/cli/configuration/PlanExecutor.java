@@ -75,7 +75,7 @@ final class PlanExecutor {
                 if (step.kind().getNeedsApproval()) {
                     submit(step.write());
                 } else {
-                    ConfigApplyResponse response = send(target.client(), step.write(), false);
+                    ConfigApplyResponse response = send(target.client(), step.write());
                     warn(response.getWarningsList());
                     revision = response.getHeader().getRevision();
                     applied += step.changes();
@@ -121,16 +121,15 @@ final class PlanExecutor {
     }
 
     /** Makes one write. The other kinds than {@code apply} are for {@link OlderMembers}. */
-    static ConfigApplyResponse send(BlockingClient client, ReviewChange write, boolean keepProtection) {
+    static ConfigApplyResponse send(BlockingClient client, ReviewChange write) {
         OperationId operation = OperationIds.next();
         ConfigApplyResponse.Builder result = ConfigApplyResponse.newBuilder();
         if (write.hasApply()) {
-            ConfigApplyRequest.Builder request = write.getApply().toBuilder().setKeepProtection(keepProtection);
+            ConfigApplyRequest.Builder request = write.getApply().toBuilder();
             return client.unary(
                     ConfigMethods.apply(), request.setOperation(operation).build());
         } else if (write.hasPublish()) {
-            ConfigPublishRequest.Builder request =
-                    write.getPublish().toBuilder().setKeepProtection(keepProtection);
+            ConfigPublishRequest.Builder request = write.getPublish().toBuilder();
             ConfigPublishResponse response = client.unary(
                     ConfigMethods.publish(), request.setOperation(operation).build());
             result.setHeader(response.getHeader()).addAllOutcomes(response.getOutcomesList());

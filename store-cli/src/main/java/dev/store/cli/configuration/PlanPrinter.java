@@ -1,13 +1,11 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.plan.PlanSource;
-import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanItem.Action;
 import dev.store.cli.command.Context;
 import dev.store.cli.print.Json;
 import java.io.IOException;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
@@ -28,14 +26,6 @@ record PlanPrinter(Context context, ConfigSet source, ChangePlan plan) {
         for (ConfigPlanItem item : plan.ignored()) {
             line("ignored " + name(item) + ": " + item.getReason());
         }
-    }
-
-    /** Prints the cluster's warnings, and those about entries that lose all their values. */
-    void warn(String namespace) {
-        ContentWarnings.fromServer(context, plan.warnings());
-        List<ConfigDraft> drafts =
-                source.entries.values().stream().map(ConfigSet.Entry::draft).toList();
-        ContentWarnings.emptied(context, namespace, drafts, plan.outcomes(), true);
     }
 
     /** Names every skipped file on standard error. */

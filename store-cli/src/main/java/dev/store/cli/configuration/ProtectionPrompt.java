@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.StoreException;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -11,36 +12,46 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/**
- * Sends a change that may remove protection from a traffic policy or a gateway. A user at a terminal is asked first. Otherwise the
- * change is made, and the server's warnings go to standard error.
- */
+/** Sends a change of configuration. If the cluster refuses it as harmful, a user at a terminal is asked whether to allow the harm. */
 public final class ProtectionPrompt {
     @Option(
             names = {"-y", "--yes"},
             order = 30,
-            description =
-                    "Do not ask before removing tls, authorization or jwt, or making an entry secret. Only a user at a terminal is asked.")
+            description = "Ask no question. It allows the harms lost-protection and lost-readers, but no others.")
     boolean yes;
+
+    @Mixin
+    final AllowOption allow = new AllowOption();
+
+    /** The value for the field {@code allow} of a write. */
+    public List<String> allowed() {
+        Stream<Harm> confirmed = yes ? Stream.of(Harm.LOST_PROTECTION, Harm.LOST_READERS) : Stream.empty();
+        return Stream.concat(allow.harms.stream(), confirmed.map(Harm::id))
+                .distinct()
+                .toList();
+    }
 
     /**
      * Sends the change, and prints the warnings of its response.
      *
-     * @param call sends the request with the given value of {@code keep_protection}
+     * @param call sends the request, which has the {@linkplain #allowed allowed} harms, and adds the given ones
      */
-    public <R> R send(Context context, Function<Boolean, R> call, Function<R, List<String>> warnings)
+    public <R> R send(Context context, Function<List<String>, R> call, Function<R, List<String>> warnings)
             throws IOException {
         R response;
         try {
-            response = call.apply(!yes && isInteractive(context));
+            response = call.apply(List.of());
         } catch (StoreException e) {
-            if (!"protection removed".equals(e.details().get("reason"))) {
+            String harms = e.details().get(Harm.DETAIL);
+            if (harms == null || yes || !isInteractive(context)) {
                 throw e;
             }
             confirm(context, String.valueOf(e.getMessage()));
-            response = call.apply(false);
+            response = call.apply(List.of(harms.split(",", -1)));
         }
         ContentWarnings.fromServer(context, warnings.apply(response));
         return response;
@@ -52,10 +63,9 @@ public final class ProtectionPrompt {
         return context.terminal().err() && !context.environment().containsKey("CI") && System.console() != null;
     }
 
-    private static void confirm(Context context, String lost) throws IOException {
-        context.err()
-                .println("This change removes protection:\n  "
-                        + lost.replaceAll("\\p{Cc}", "?").replace("; ", "\n  "));
+    private static void confirm(Context context, String refusal) throws IOException {
+        String harms = refusal.replaceAll("\\p{Cc}", "?").replaceFirst("; to make the change anyway.*", "");
+        context.err().println("This change does harm:\n  " + harms.replace("; ", "\n  "));
         ask(context, "Continue?");
     }
 
@@ -90,8 +100,7 @@ public final class ProtectionPrompt {
         context.err().flush();
         String line = new BufferedReader(new InputStreamReader(context.in(), StandardCharsets.UTF_8)).readLine();
         if (line == null || !line.strip().matches("(?i)y|yes")) {
-            throw new LocalFailure(
-                    "LOCAL_FAILURE", "the change was not made", "Enter y to confirm, or pass --yes.", ExitCode.NO);
+            throw new LocalFailure("LOCAL_FAILURE", "the change was not made", "Enter y to confirm.", ExitCode.NO);
         }
     }
 }

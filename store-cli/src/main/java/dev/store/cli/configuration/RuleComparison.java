@@ -32,9 +32,8 @@ public final class RuleComparison {
                         && (present.getWithReferences() || !rule.getWithReferences()));
             }
         }
-        rules.forEach(rule ->
-                missing.add("the approval rule of " + (rule.getGroup().isEmpty() ? "the namespace" : rule.getGroup())
-                        + ": set it again" + (rule.getWithReferences() ? " with --with-references" : "")));
+        rules.forEach(rule -> missing.add("the approval rule of "
+                + (rule.getGroup().isEmpty() ? "the namespace" : rule.getGroup()) + ": set it again"));
 
         List<ConfigKey> canaries = ExportedMessages.read(exported.resolve("canaries"), ConfigKey.parser());
         if (!canaries.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.SecretEncoding;
@@ -19,21 +20,25 @@ import java.util.List;
 final class SecretChange {
     private SecretChange() {}
 
-    /** Shows a user at a terminal what is lost if entries become secret, and fails unless the user accepts that. */
-    static void confirm(Context context, BlockingClient client, ConfigPublishRequest request) throws IOException {
+    /** Shows a user at a terminal what is lost if entries become secret, and fails unless the user accepts that. Returns whether it asked. */
+    static boolean confirm(Context context, BlockingClient client, ConfigPublishRequest request) throws IOException {
         if (!ProtectionPrompt.isInteractive(context)) {
-            return;
+            return false;
         }
         List<String> losses = losses(client, request);
         if (!losses.isEmpty()) {
             ContentWarnings.fromServer(context, losses);
             ProtectionPrompt.ask(context, "Continue?");
         }
+        return !losses.isEmpty();
     }
 
     private static List<String> losses(BlockingClient client, ConfigPublishRequest request) {
-        ConfigPublishRequest dryRun =
-                request.toBuilder().clearOperation().setDryRun(true).build();
+        ConfigPublishRequest dryRun = request.toBuilder()
+                .clearOperation()
+                .setDryRun(true)
+                .addAllAllow(Harm.ids())
+                .build();
         try {
             return client.unary(ConfigMethods.publish(), dryRun).getWarningsList().stream()
                     .filter(warning -> warning.contains(SecretEncoding.BECOMES_SECRET))

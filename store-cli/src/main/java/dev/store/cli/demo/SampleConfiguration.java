@@ -1,6 +1,7 @@
 package dev.store.cli.demo;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
@@ -136,6 +137,7 @@ final class SampleConfiguration {
                             .setNamespace(calls.namespace())
                             .addDeletions(ConfigDeletion.newBuilder().setKey(entry.key()))
                             .setComment("Remove the sample data")
+                            .addAllow(Harm.LOST_PROTECTION.id())
                             .build(),
                     ErrorCode.CONFIG_NOT_FOUND);
         }

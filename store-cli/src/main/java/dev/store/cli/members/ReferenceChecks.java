@@ -27,7 +27,7 @@ final class ReferenceChecks {
             report.warn(
                     STORED_DATA,
                     unreviewed,
-                    "Extend the rule with `store config approval require GROUP --with-references`.");
+                    "Run `store config approval require GROUP` with `manage` on the whole namespace.");
         }
         if (references.getUnlisted() > 0) {
             report.warn(

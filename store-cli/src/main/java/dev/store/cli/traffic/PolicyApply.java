@@ -78,6 +78,7 @@ abstract class PolicyApply extends CallCommand {
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setOverrideReason(review.overrideReason())
+                .addAllAllow(protection.allowed())
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment)
                 .setDryRun(dryRun);
@@ -94,9 +95,8 @@ abstract class PolicyApply extends CallCommand {
         }
         ConfigPublishResponse response = protection.send(
                 context,
-                keep -> client.unary(
-                        ConfigMethods.publish(),
-                        request.setKeepProtection(keep && !dryRun).build()),
+                confirmed -> client.unary(
+                        ConfigMethods.publish(), request.addAllAllow(confirmed).build()),
                 ConfigPublishResponse::getWarningsList);
         Map<String, List<String>> notes = new LinkedHashMap<>();
         Map<String, String> texts = new LinkedHashMap<>();

@@ -48,6 +48,7 @@ abstract class PolicyDelete extends CallCommand {
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setOverrideReason(review.overrideReason())
+                .addAllAllow(protection.allowed())
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment);
         names().forEach(name -> request.addDeletions(ConfigDeletion.newBuilder().setKey(kind.key(name))));
@@ -56,11 +57,11 @@ abstract class PolicyDelete extends CallCommand {
         }
         ConfigDeleteResponse response = protection.send(
                 context,
-                keep -> new PolicyEntries(kind)
+                confirmed -> new PolicyEntries(kind)
                         .call(
                                 client,
                                 ConfigMethods.delete(),
-                                request.setKeepProtection(keep).build()),
+                                request.addAllAllow(confirmed).build()),
                 ConfigDeleteResponse::getWarningsList);
         return new PolicyEntries(kind)
                 .print(

@@ -59,6 +59,7 @@ abstract class PolicyRollback extends CallCommand {
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setOverrideReason(review.overrideReason())
+                .addAllAllow(protection.allowed())
                 .setKey(kind.key(name))
                 .setToVersion(version)
                 .setAuthor(authorOptions.author(context))
@@ -80,11 +81,11 @@ abstract class PolicyRollback extends CallCommand {
         }
         ConfigPublishResponse response = protection.send(
                 context,
-                keep -> new PolicyEntries(kind)
+                confirmed -> new PolicyEntries(kind)
                         .call(
                                 client,
                                 ConfigMethods.rollback(),
-                                request.setKeepProtection(keep).build()),
+                                request.addAllAllow(confirmed).build()),
                 ConfigPublishResponse::getWarningsList);
         return new PolicyEntries(kind)
                 .print(

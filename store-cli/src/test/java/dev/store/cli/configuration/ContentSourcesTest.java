@@ -50,7 +50,7 @@ class ContentSourcesTest {
                 store.run("config", "publish", "g/n.yaml", content);
                 store.run("config", "publish", "g/n.yaml", "-f", file.toString());
                 store.withInput(content).run("config", "publish", "g/n.yaml", "-");
-                store.run("config", "import", directory.toString());
+                store.run("config", "import", "--allow", "unchecked", directory.toString());
 
                 assertThat(store.exitCode()).as(store.err()).isZero();
                 assertThat(published)

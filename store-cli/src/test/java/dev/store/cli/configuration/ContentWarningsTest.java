@@ -30,7 +30,6 @@ class ContentWarningsTest {
     @TempDir
     Path directory;
 
-    /** Entries of the group {@code new} do not exist yet. All others are at version 2. */
     @BeforeAll
     static void start() throws IOException {
         member = ScriptedMember.start(
@@ -47,8 +46,6 @@ class ContentWarningsTest {
                     request.getDraftsList()
                             .forEach(draft -> response.addOutcomes(ConfigOutcome.newBuilder()
                                     .setKey(draft.getKey())
-                                    .setPreviousVersion(
-                                            draft.getKey().getGroup().equals("new") ? 0 : 2)
                                     .setChanged(true)));
                     return response.build();
                 }));
@@ -65,43 +62,10 @@ class ContentWarningsTest {
         return run.err();
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"", " \r\n", "\ufeff", "# generated\n", "---\n", "null\n", "{\n}\n"})
-    void contentWithoutValuesNamesTheEntryAndTheRollback(String content) {
-        for (String entry : List.of("g/a.yaml", "g/a.toml", "g/a.properties", "g/a")) {
-            assertThat(warnings(content, "config", "publish", entry, "-", "-n", "shop"))
-                    .contains("warning", "`store config rollback " + entry + " 2 -n shop`");
-        }
-    }
-
     @Test
     void theWarningsOfTheServerArePrinted() {
         assertThat(warnings("a: NO", "config", "gray", "start", "warned/a.yaml", "-", "--percent", "1"))
                 .contains("store: warning: from the server");
-    }
-
-    @Test
-    void contentWithValuesAndNewEntriesGetNoWarning() {
-        assertThat(warnings("# note\na: 1\n", "config", "publish", "g/a.yaml", "-"))
-                .isEmpty();
-        assertThat(warnings("# Title\n", "config", "publish", "g/a", "-", "--type", "text"))
-                .isEmpty();
-        assertThat(warnings("", "config", "publish", "new/a.yaml", "-")).isEmpty();
-    }
-
-    @Test
-    void everyWayToPublishWarns() throws IOException {
-        Path empty =
-                Files.createFile(Files.createDirectory(directory.resolve("g")).resolve("b.yaml"));
-
-        assertThat(warnings("", "config", "publish", "g/a", "text", "--with", "g/b.yaml=" + empty))
-                .contains("rollback g/b.yaml 2")
-                .doesNotContain("g/a");
-        assertThat(warnings("", "config", "import", directory.toString())).containsOnlyOnce("rollback g/b.yaml 2");
-        assertThat(warnings("", "config", "import", directory.toString(), "--dry-run"))
-                .contains("g/b.yaml", "would lose");
-        assertThat(warnings("", "config", "gray", "start", "g/b.yaml", "-", "--percent", "5"))
-                .contains("`store config gray abort g/b.yaml`");
     }
 
     @ParameterizedTest

@@ -213,7 +213,7 @@ class ChecklistTest {
                 .addUnreviewed("namespace a: pay/app has a placeholder into group shared")
                 .setIncomplete(true));
 
-        assertThat(check()).contains("stored-data: ", "resolved: MARK", "--with-references", "were not checked");
+        assertThat(check()).contains("stored-data: ", "resolved: MARK", "approval require", "were not checked");
 
         DiagnosticsBundle.write(directory.resolve("bundle"), cluster(), report);
         assertThat(directory.resolve("bundle")).content().contains("pay/app").doesNotContain("MARK");

@@ -77,6 +77,19 @@ class AuditedReviewsTest {
     }
 
     @Test
+    void aWriteThatAllowsAHarmIsAnAdministrativeAction() throws IOException {
+        var config = ConfigGrpc.newBlockingStub(node.permissions().as("writer"));
+        node.newLines();
+
+        config.publish(release(typed("emptied/a", ConfigType.CONFIG_TYPE_TEXT, "1")));
+        config.publish(release(typed("emptied/a", ConfigType.CONFIG_TYPE_TEXT, "")).toBuilder()
+                .addAllow("empty-content")
+                .build());
+
+        assertThat(events("act")).singleElement().asString().contains("Config/Publish", "emptied", "empty-content");
+    }
+
+    @Test
     void aSecretInARequestIsEncryptedAndShownOnlyByAnAuditedReveal() throws IOException {
         long creation = request(
                 typed("vault/db", ConfigType.CONFIG_TYPE_TEXT, MARKER + "-1\n").setSecret(true));

@@ -175,6 +175,7 @@ class NoLeaksTest extends OneNode {
         ConfigKey entry = key("own", name());
         publish(entry, SECRET);
         ConfigPublishRequest.Builder publish = ConfigPublishRequest.newBuilder()
+                .addAllow("empty-content")
                 .addDrafts(ConfigDraft.newBuilder().setKey(entry));
         var blind = ConfigGrpc.newBlockingStub(permissions.as("blind"));
 

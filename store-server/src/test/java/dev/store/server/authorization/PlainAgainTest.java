@@ -87,7 +87,10 @@ class PlainAgainTest {
     }
 
     private static ConfigPublishRequest release(ConfigDraft.Builder draft) {
-        return ConfigPublishRequest.newBuilder().addDrafts(draft).build();
+        return ConfigPublishRequest.newBuilder()
+                .addDrafts(draft)
+                .addAllAllow(draft.getSecret() ? List.of("lost-readers") : List.of())
+                .build();
     }
 
     private static List<String> publish(String token, ConfigDraft.Builder draft) {

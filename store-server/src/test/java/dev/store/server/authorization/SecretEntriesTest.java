@@ -117,6 +117,7 @@ class SecretEntriesTest {
             ConfigGrpc.ConfigBlockingStub by, String entry, String content, boolean secret) {
         return by.publish(ConfigPublishRequest.newBuilder()
                 .addDrafts(draft(entry, content, secret))
+                .addAllAllow(secret ? List.of("lost-readers") : List.of())
                 .build());
     }
 
@@ -200,6 +201,7 @@ class SecretEntriesTest {
                 .setDraft(draft("aborted/db", CONTENT, true))
                 .setRule(ConfigGrayRule.newBuilder().setPercent(100))
                 .setAutoAbort(1)
+                .addRejectionsFrom("token:root")
                 .build());
         var call = subscribe(
                 "root",
@@ -378,13 +380,9 @@ class SecretEntriesTest {
         assertThat(publish(editor, entry, "", false).getOutcomes(0).getVersion())
                 .isEqualTo(deleted.getOutcomes(0).getVersion() + 1);
         assertThat(content(entry)).isEmpty();
-        assertThat(editor.rollback(ConfigRollbackRequest.newBuilder()
-                                .setKey(key(entry))
-                                .setToVersion(3)
-                                .build())
-                        .getOutcomes(0)
-                        .getChanged())
-                .isTrue();
+        var back = ConfigRollbackRequest.newBuilder().setKey(key(entry)).addAllow("rejected-version");
+        var restored = editor.rollback(back.setToVersion(3).build());
+        assertThat(restored.getOutcomes(0).getChanged()).isTrue();
 
         assertThat(content(entry)).isEqualTo("a: 3");
         assertThat(editor.history(ConfigHistoryRequest.newBuilder()
@@ -411,8 +409,10 @@ class SecretEntriesTest {
         assertThat(publish(editor, "guess/db", CONTENT, true).getOutcomes(0).getChanged())
                 .isTrue();
         assertThat(root.setSchema(schema).getViolationsList()).hasSize(1);
-        assertThat(editor.setSchema(schema).getViolationsList()).isEmpty();
-        assertThat(editor.setSchema(schema).getWarningsList()).anyMatch(warning -> warning.contains("not checked"));
+        assertThatThrownBy(() -> editor.setSchema(schema)).hasMessageContaining("not checked");
+        assertThat(editor.setSchema(schema.toBuilder().addAllow("unchecked").build())
+                        .getViolationsList())
+                .isEmpty();
     }
 
     @Test

@@ -8,6 +8,7 @@ import dev.store.api.configuration.ConfigSubscriber;
 import dev.store.api.configuration.ConfigVersion;
 import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.GrayRule;
+import dev.store.api.configuration.Harm;
 import dev.store.api.configuration.Identity;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
@@ -192,7 +193,7 @@ final class ConfigurationModel implements Model {
                 String old = model.text(to);
                 if (old != null) {
                     same(
-                            model.refusal(null),
+                            model.rollbackRefusal(to),
                             () -> config.rollback(entry, to, "")
                                     .thenApply(done -> done.first().version()),
                             () -> model.publish(old));
@@ -215,9 +216,11 @@ final class ConfigurationModel implements Model {
             }
             default -> {
                 boolean promoted = random.nextBoolean();
+                // A failing listener may have rejected the version by now.
+                ConfigClient insisting = config.allowing(Harm.REJECTED_VERSION);
                 same(
                         model.isGray() ? null : ErrorCode.GRAY_NOT_FOUND,
-                        () -> promoted ? config.promoteGray(entry) : config.abortGray(entry),
+                        () -> promoted ? insisting.promoteGray(entry) : config.abortGray(entry),
                         () -> model.finishCanary(promoted));
             }
         }

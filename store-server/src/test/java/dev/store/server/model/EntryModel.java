@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +68,13 @@ final class EntryModel {
             return ErrorCode.VERSION_CONFLICT;
         }
         return gray != 0 ? ErrorCode.GRAY_ACTIVE : null;
+    }
+
+    /** Why a rollback is rejected; null if it is accepted. */
+    @Nullable
+    ErrorCode rollbackRefusal(long to) {
+        boolean releasesCanary = !activeVersions.contains(to) && !Objects.equals(texts.get(to), texts.get(newest));
+        return !isGray() && releasesCanary ? ErrorCode.UNSAFE_CHANGE : refusal(null);
     }
 
     /** Publishes a content, or a deletion for null. Returns the newest version. */

@@ -45,6 +45,7 @@ final class RequestNames {
             "group",
             "entry",
             "override_reason",
+            "allow",
             "raft_endpoint",
             "client_endpoint",
             "peerURLs",

@@ -18,7 +18,6 @@ import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.service.configuration.plan.PlanService;
-import dev.store.server.service.configuration.publish.BreakageWarnings;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.ConfigWrites;
 import dev.store.server.service.configuration.publish.DraftValidation;
@@ -115,11 +114,11 @@ final class ConfigService implements BindableService {
                 .unary(
                         ConfigGrpc.getRollbackMethod(),
                         ConfigPermissions.ROLLBACK,
-                        warned(ConfigGrpc.getRollbackMethod(), writes::rollback))
+                        direct(ConfigGrpc.getRollbackMethod(), writes::rollback))
                 .unary(
                         ConfigGrpc.getDeleteMethod(),
                         ConfigPermissions.DELETE,
-                        warned(ConfigGrpc.getDeleteMethod(), writes::delete))
+                        direct(ConfigGrpc.getDeleteMethod(), writes::delete))
                 .unary(
                         ConfigGrpc.getPurgeMethod(),
                         ConfigPermissions.PURGE,
@@ -136,15 +135,15 @@ final class ConfigService implements BindableService {
                 .unary(
                         ConfigGrpc.getStartGrayMethod(),
                         ConfigPermissions.START_GRAY,
-                        warned(ConfigGrpc.getStartGrayMethod(), writes::startGray))
+                        direct(ConfigGrpc.getStartGrayMethod(), writes::startGray))
                 .unary(
                         ConfigGrpc.getPromoteGrayMethod(),
                         ConfigPermissions.END_GRAY,
-                        warned(ConfigGrpc.getPromoteGrayMethod(), writes::promoteGray))
+                        direct(ConfigGrpc.getPromoteGrayMethod(), writes::promoteGray))
                 .unary(
                         ConfigGrpc.getAbortGrayMethod(),
                         ConfigPermissions.END_GRAY,
-                        warned(ConfigGrpc.getAbortGrayMethod(), writes::abortGray));
+                        direct(ConfigGrpc.getAbortGrayMethod(), writes::abortGray));
     }
 
     /** The handler of a write that is made at once, without a change request. */
@@ -158,19 +157,10 @@ final class ConfigService implements BindableService {
         };
     }
 
-    /** The handler of a direct write that names the entries that it breaks. */
-    private <Q extends Message, R extends Message> ServiceMethods.UnaryHandler<Q, R> warned(
-            MethodDescriptor<Q, R> method, BiFunction<Caller, Q, OptimisticTxnRunner.Change<R>> change) {
-        return (caller, request) -> {
-            BreakageWarnings<R> write = new BreakageWarnings<>(context, caller, change.apply(caller, request));
-            return direct(method, (by, sent) -> write).unary(caller, request).thenCompose(write::addTo);
-        };
-    }
-
     private CompletableFuture<ConfigPublishResponse> publish(Caller caller, ConfigPublishRequest request) {
         return request.getDryRun()
                 ? writes.dryRun(caller, request)
-                : warned(ConfigGrpc.getPublishMethod(), writes::publish).unary(caller, request);
+                : direct(ConfigGrpc.getPublishMethod(), writes::publish).unary(caller, request);
     }
 
     /** A publication reads the retention from the view without a transaction condition, so wait until the view has it. */

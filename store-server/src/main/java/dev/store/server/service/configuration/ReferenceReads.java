@@ -19,6 +19,7 @@ import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.secret.Secrets;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.configuration.state.EntryVersion;
 import dev.store.server.service.configuration.state.Reference;
 import java.util.HashSet;
 import java.util.List;
@@ -53,6 +54,7 @@ final class ReferenceReads {
             check.problem(name).ifPresent(broken -> read.response.setProblem(broken.message()));
             return read.response
                     .setHeader(context.headers().at(view.revision()))
+                    .setCanaryApproved(read.isCanaryApproved())
                     .setNeedsApproval(
                             context.approvalRules(view, name.namespace()).covers(name))
                     .build();
@@ -104,6 +106,14 @@ final class ReferenceReads {
             }
             level = next;
         }
+    }
+
+    private boolean isCanaryApproved() {
+        return stored.find(name)
+                .filter(head -> head.getGrayVersion() != 0)
+                .map(head -> stored.version(name, head.getGrayVersion()))
+                .filter(canary -> EntryVersion.isApproved(canary.getReview(), canary.getCanaryStepsList()))
+                .isPresent();
     }
 
     private boolean isSecret(EntryName entry) {

@@ -74,6 +74,8 @@ final class SpringClient {
     static void publish(Channel channel, String entry, ConfigType type, String content) {
         ConfigPublishRequest request = ConfigPublishRequest.newBuilder()
                 .addDrafts(draft(entry, type, content))
+                .addAllow("broken-references")
+                .addAllow("lost-readers")
                 .build();
         TestCluster.awaitServed(entry, () -> ConfigGrpc.newBlockingStub(channel).publish(request));
     }

@@ -124,6 +124,7 @@ class EncryptedApplicationTest extends OneNode {
     private void publish(String policy) {
         var _ = ConfigGrpc.newBlockingStub(node().channel())
                 .publish(ConfigPublishRequest.newBuilder()
+                        .addAllow("lost-protection")
                         .addDrafts(ConfigDraft.newBuilder()
                                 .setKey(ConfigKey.newBuilder()
                                         .setGroup("store.traffic")

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigCanaryStep;
+import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ConfigHistoryResponse;
@@ -161,7 +162,31 @@ class AutoAbortTest {
     }
 
     @Test
-    void aRollbackToAnAbortedVersionWarns() {
+    void aRejectedVersionReachesNoFurtherSubscribersAfterItsInstanceHasGone() {
+        start(request("x"));
+        reject(cluster.follower(), "a", 1);
+        await(history -> history.getGray().getRejectedByCount() == 1);
+        ConfigEndGrayRequest.Builder end = ConfigEndGrayRequest.newBuilder()
+                .setNamespace(SHARED.namespace())
+                .setKey(key(ENTRY));
+
+        assertThat(refused(
+                        ErrorCode.UNSAFE_CHANGE, () -> config(cluster.leader()).promoteGray(end.build())))
+                .hasMessageContainingAll("rejected by a", "--allow rejected-version");
+        refused(
+                ErrorCode.UNSAFE_CHANGE,
+                () -> start(request("")
+                        .clearDraft()
+                        .setKey(key(ENTRY))
+                        .setRule(ConfigGrayRule.newBuilder().setPercent(100))));
+        assertThat(config(cluster.leader())
+                        .promoteGray(end.addAllow("rejected-version").build())
+                        .getNewestVersion())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void aRollbackToAnAbortedVersionMustBeAllowed() {
         config(cluster.leader())
                 .publish(ConfigMessages.release(text(ENTRY, "stable")).toBuilder()
                         .setNamespace(SHARED.namespace())
@@ -173,8 +198,11 @@ class AutoAbortTest {
                 .setNamespace(SHARED.namespace())
                 .setKey(key(ENTRY));
 
+        refused(
+                ErrorCode.UNSAFE_CHANGE,
+                () -> config(cluster.leader()).rollback(back.setToVersion(2).build()));
         assertThat(config(cluster.leader())
-                        .rollback(back.setToVersion(2).build())
+                        .rollback(back.addAllow("rejected-version").build())
                         .getWarningsList())
                 .singleElement()
                 .asString()

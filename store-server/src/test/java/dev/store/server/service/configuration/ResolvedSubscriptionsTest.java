@@ -177,6 +177,7 @@ class ResolvedSubscriptionsTest {
         awaitStatus("m/app", "i runs 1 of 1");
         var _ = root.delete(ConfigDeleteRequest.newBuilder()
                 .addDeletions(ConfigDeletion.newBuilder().setKey(key("m/db")))
+                .addAllow("broken-references")
                 .build());
         assertThat(subscriber.change(4).hasUnresolved()).isTrue();
         awaitStatus("m/app", "i runs 0 of 1 cannot resolve a placeholder");
@@ -365,6 +366,8 @@ class ResolvedSubscriptionsTest {
                 .setDraft(draft)
                 .setRule(ConfigGrayRule.newBuilder().addInstances(instance))
                 .setAutoAbort(1)
+                .addRejectionsFrom("token:root")
+                .addAllow("broken-references")
                 .build());
     }
 

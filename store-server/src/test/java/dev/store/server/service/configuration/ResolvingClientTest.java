@@ -11,6 +11,7 @@ import dev.store.api.configuration.ConfigSubscriber;
 import dev.store.api.configuration.ConfigVersion;
 import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.GrayRule;
+import dev.store.api.configuration.Harm;
 import dev.store.api.configuration.Identity;
 import dev.store.api.configuration.LiveConfig;
 import dev.store.api.error.StoreException;
@@ -100,6 +101,7 @@ class ResolvingClientTest {
             awaitRunning(db, 1);
 
             store.config()
+                    .allowing(Harm.BROKEN_REFERENCES)
                     .startGray(secret("v: bad"), GrayRule.instances("i"), 1)
                     .join();
 
@@ -134,6 +136,7 @@ class ResolvingClientTest {
             publish(yaml(db, "v: 1"));
             TestCluster.await("the value", () -> live.unresolved(app).isEmpty());
             store.config()
+                    .allowing(Harm.BROKEN_REFERENCES)
                     .startGray(yaml(db, "renamed: 2"), GrayRule.instances("i"))
                     .join();
             TestCluster.await("the error", () -> live.unresolved(app).isPresent());
@@ -264,7 +267,7 @@ class ResolvingClientTest {
     }
 
     private static void publish(Draft draft) {
-        store.config().publish(draft).join();
+        store.config().allowing(Harm.BROKEN_REFERENCES).publish(draft).join();
     }
 
     /** The version that the subscriber runs; -1 if it is not connected. */

@@ -68,7 +68,7 @@ class TeamIsolationTest extends OneNode {
     private Team blog;
 
     /** A client whose changes return their warnings. */
-    private record Team(Channel channel, String namespace, boolean keepProtection) {
+    private record Team(Channel channel, String namespace, List<String> allow) {
         ConfigGrpc.ConfigBlockingStub config() {
             return ConfigGrpc.newBlockingStub(channel);
         }
@@ -80,7 +80,7 @@ class TeamIsolationTest extends OneNode {
         List<String> publish(ConfigDraft.Builder draft) {
             return config().publish(ConfigPublishRequest.newBuilder()
                             .setNamespace(namespace)
-                            .setKeepProtection(keepProtection)
+                            .addAllAllow(allow)
                             .addDrafts(draft)
                             .build())
                     .getWarningsList();
@@ -89,7 +89,7 @@ class TeamIsolationTest extends OneNode {
         List<String> canary(String entry, @Nullable String yaml, int percent) {
             ConfigStartGrayRequest.Builder request = ConfigStartGrayRequest.newBuilder()
                     .setNamespace(namespace)
-                    .setKeepProtection(keepProtection)
+                    .addAllAllow(allow)
                     .setRule(ConfigGrayRule.newBuilder().setPercent(percent));
             return config().startGray(
                             (yaml == null ? request.setKey(key(entry)) : request.setDraft(draft(entry, yaml))).build())
@@ -107,7 +107,7 @@ class TeamIsolationTest extends OneNode {
         private ConfigEndGrayRequest end(String entry) {
             return ConfigEndGrayRequest.newBuilder()
                     .setNamespace(namespace)
-                    .setKeepProtection(keepProtection)
+                    .addAllAllow(allow)
                     .setKey(key(entry))
                     .build();
         }
@@ -115,7 +115,7 @@ class TeamIsolationTest extends OneNode {
         List<String> rollBack(String entry, long version) {
             return config().rollback(ConfigRollbackRequest.newBuilder()
                             .setNamespace(namespace)
-                            .setKeepProtection(keepProtection)
+                            .addAllAllow(allow)
                             .setKey(key(entry))
                             .setToVersion(version)
                             .build())
@@ -125,7 +125,7 @@ class TeamIsolationTest extends OneNode {
         List<String> delete(String entry) {
             return config().delete(ConfigDeleteRequest.newBuilder()
                             .setNamespace(namespace)
-                            .setKeepProtection(keepProtection)
+                            .addAllAllow(allow)
                             .addDeletions(ConfigDeletion.newBuilder().setKey(key(entry)))
                             .build())
                     .getWarningsList();
@@ -179,7 +179,7 @@ class TeamIsolationTest extends OneNode {
                         .token(id, id)
                         .as(id),
                 home,
-                false);
+                List.of("lost-protection"));
     }
 
     private Team registrarOfLedger() {
@@ -191,7 +191,9 @@ class TeamIsolationTest extends OneNode {
                 .build();
         String id = namespace + "registrar";
         return new Team(
-                Objects.requireNonNull(access).role(id, write).token(id, id).as(id), namespace, false);
+                Objects.requireNonNull(access).role(id, write).token(id, id).as(id),
+                namespace,
+                List.of("lost-protection"));
     }
 
     @BeforeEach
@@ -345,9 +347,9 @@ class TeamIsolationTest extends OneNode {
                 .hasMessageContaining("is empty");
     }
 
-    /** Makes a change, after checking that {@code keep_protection} would have prevented it. */
+    /** Makes a change, after checking that it is refused unless it is allowed. */
     private void assertWarns(String warning, Function<Team, List<String>> change) {
-        assertThatThrownBy(() -> change.apply(new Team(owner.channel, namespace, true)))
+        assertThatThrownBy(() -> change.apply(new Team(owner.channel, namespace, List.of())))
                 .hasMessageContaining(warning);
         assertThat(change.apply(owner)).anyMatch(each -> each.contains(warning));
     }

@@ -245,7 +245,7 @@ class ProxySafetyIT {
 
             // The listener is removed and returns while its updates are held back.
             gateway.change(yaml.replace("N", "21"));
-            mesh.store(0, "gateway delete logins");
+            mesh.store(0, "gateway delete logins --allow lost-protection");
             gateway.change(yaml.replace("N", "22"));
             gateway.envoy()
                     .await(

@@ -144,6 +144,8 @@ public final class SecuredMesh implements AutoCloseable {
     public void publish(String group, String name, String yaml) {
         var _ = ConfigGrpc.newBlockingStub(cluster.channel())
                 .publish(ConfigPublishRequest.newBuilder()
+                        .addAllow("lost-protection")
+                        .addAllow("empty-content")
                         .setNamespace(namespace)
                         .addDrafts(ConfigDraft.newBuilder()
                                 .setKey(ConfigKey.newBuilder().setGroup(group).setName(name))

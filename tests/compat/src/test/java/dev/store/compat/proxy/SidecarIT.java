@@ -321,13 +321,14 @@ class SidecarIT {
     }
 
     @Test
-    void removingProtectionAsksAtATerminalAndWarnsInAScript() {
+    void removingProtectionAsksAtATerminalAndIsRefusedInAScript() {
         mesh.publish("store.traffic", "safe", MUTUAL);
 
         assertThat(mesh.shell(1, "echo n | env -u CI script -qec 'bin/store traffic delete safe' /dev/null"))
                 .contains("tls is removed", "Continue?", "not made");
-        assertThat(mesh.store(0, "config gray start store.traffic/safe 'timeout: 200ms' --percent 100"))
-                .contains("store.traffic/safe: tls is removed");
+        String start = "config gray start store.traffic/safe 'timeout: 200ms' --percent 100";
+        assertThat(mesh.store(5, start)).contains("--allow lost-protection");
+        assertThat(mesh.store(0, start + " --allow lost-protection")).contains("store.traffic/safe: tls is removed");
         assertThat(mesh.shell(
                         0,
                         "echo y | env -u CI script -qec 'bin/store config gray promote store.traffic/safe' /dev/null"))

@@ -40,7 +40,7 @@ class ApprovalsIT {
                     bin/store role grant pay-approver read,write,approve pay/ --prefix --kind configuration
                     bin/store user add alice --role pay-writer --password-stdin < password
                     bin/store user add bob --role pay-approver --password-stdin < password
-                    bin/store config approval require pay --with-references""");
+                    bin/store config approval require pay""");
             succeed(alice, "bin/store login alice --password-stdin < password");
             succeed(bob, "bin/store login bob --password-stdin < password");
 

@@ -7,6 +7,7 @@ import dev.store.api.configuration.ConfigClient;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.GrayRule;
+import dev.store.api.configuration.Harm;
 import dev.store.api.configuration.Identity;
 import dev.store.api.configuration.Receipts;
 import dev.store.api.discovery.Registration;
@@ -319,7 +320,9 @@ class AnyProgramIT {
         assertThat(promote("app/db --wait 1m --soak 1s").exitCode()).isZero();
         awaitFile("log", "one\ntwo\n");
 
-        startCanary("app/db", "renamed: three");
+        config.allowing(Harm.BROKEN_REFERENCES)
+                .startGray(yaml("app/db", "renamed: three"), GrayRule.instances("i-1"))
+                .join();
         awaitStatus("app/db", 2, "cannot resolve a placeholder");
         startCanary("app/db", "password: four");
         awaitStatus("app/db", 4, "");

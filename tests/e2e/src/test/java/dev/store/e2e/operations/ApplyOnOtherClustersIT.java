@@ -47,7 +47,7 @@ class ApplyOnOtherClustersIT {
             anonymous.succeed(apply + " --override first");
             Files.move(directory.resolve("web/b.yaml"), directory.resolve("web/c.yaml"));
             write("pay/a.yaml", "a: ${web/c.yaml:b}");
-            assertThat(anonymous.succeed(apply)).contains("awaits approval: delete web/b.yaml");
+            assertThat(anonymous.run(apply).output()).contains("would break references", "after the approval");
             assertThat(anonymous.succeed("config get pay/a.yaml --resolve")).contains("a: 2");
         }
     }

@@ -158,11 +158,9 @@ class EnvironmentsIT {
 
     @Test
     void onlyTheNamedPrincipalsAbortACanaryRelease() {
-        String finding = "every reader can abort the canary release of pay/a";
-        inStaging("gray start pay/a 1 --percent 100 --auto-abort");
-        assertThat(store.run("doctor").output()).contains(finding);
-        inStaging("gray start pay/a 2 --percent 100 --rejections-from token:admin");
-        assertThat(store.run("doctor").output()).doesNotContain(finding);
+        String start = "config gray start pay/a 1 --percent 100 --auto-abort -n " + staging;
+        assertThat(run(start, 2)).contains("--rejections-from");
+        store.succeed(start + " --rejections-from token:admin");
         StoreCommand process = new StoreCommand(Distribution.find(), directory, environment());
         String failing = "bin/store exec --entry pay/a -n " + staging;
 
@@ -220,7 +218,7 @@ class EnvironmentsIT {
         apply("--yes", 0);
         String promote = "config promote " + staging + " " + production + " --yes";
 
-        assertThat(run(promote, 5)).contains("spring/shop.yaml", "${vault/db.yaml:token}", "--force");
+        assertThat(run(promote, 5)).contains("spring/shop.yaml", "${vault/db.yaml:token}", "--allow broken-references");
         run("config get shared/db.yaml -n " + production, 1);
         assertThat(store.succeed(promote + " --force")).contains("warning: spring/shop.yaml");
         Files.delete(directory.resolve("shared/db.yaml"));

@@ -91,7 +91,10 @@ class ExecCanariesIT {
                 WAIT,
                 "the rejection",
                 () -> store.run("config receipts app/a.env").output().contains("was rejected by i-1"));
-        assertThat(store.succeed("config gray promote app/a.env")).contains("was rejected by i-1", "promoted");
+        assertThat(store.run("config gray promote app/a.env").output())
+                .contains("was rejected by i-1", "--allow rejected-version");
+        assertThat(store.succeed("config gray promote app/a.env --allow rejected-version"))
+                .contains("promoted");
     }
 
     @Test

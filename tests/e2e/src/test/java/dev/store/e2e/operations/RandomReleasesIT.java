@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 class RandomReleasesIT {
     private static final long SEED = Long.getLong("store.seed", 79_001);
+    private static final String ALLOW = " --allow lost-readers,unreviewed-references";
     private static final int STEPS = Integer.getInteger("store.steps", 70);
     private static final String MARK = "marked-secret";
     private static final String SECRET = "vault/db.yaml";
@@ -106,7 +107,7 @@ class RandomReleasesIT {
         for (String namespace : NAMESPACES) {
             as("admin").succeed("config publish " + SECRET + " " + secret() + " --secret -n " + namespace);
         }
-        as("admin").succeed("config approval require pay --with-references -n production");
+        as("admin").succeed("config approval require pay -n production");
     }
 
     private InProcessCommand as(String token) {
@@ -210,12 +211,12 @@ class RandomReleasesIT {
     private String command(String kind, String namespace) throws IOException {
         String in = " -n " + namespace;
         return switch (kind) {
-            case "apply" -> "config apply " + directory() + " --layout groups --prune --yes" + in;
-            case "promote" -> "config promote staging production --prune --yes";
+            case "apply" -> "config apply " + directory() + " --layout groups --prune --yes" + ALLOW + in;
+            case "promote" -> "config promote staging production --prune --yes" + ALLOW;
             case "approve" -> "config approval approve " + newestRequest() + " -n production";
             case "rollback" ->
                 "config rollback " + oneOf(List.of("shared/db0.yaml", "shared/db1.yaml", "pay/a.yaml")) + " "
-                        + (1 + random.nextInt(2)) + " --override undo" + in;
+                        + (1 + random.nextInt(2)) + " --override undo --allow broken-references" + ALLOW + in;
             default -> {
                 boolean active = as("admin").succeed("config gray list" + in).contains(SECRET);
                 String end = random.nextBoolean() ? "promote " + SECRET + " --override end" : "abort " + SECRET;

@@ -143,7 +143,7 @@ final class PlanOrder {
                             + " more entries refer to each other's old and new values,"
                             + " and do not fit into one step (expected: at most " + Limits.CONFIG_STEP_CHANGES
                             + " entries and " + PlanSteps.REQUEST_BYTES + " bytes; keep the old values in one release"
-                            + " and remove them in the next, or force the change with --force)");
+                            + " and remove them in the next, or pass --allow broken-references)");
         }
     }
 

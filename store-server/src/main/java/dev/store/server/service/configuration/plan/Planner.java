@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.plan;
 
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.plan.PlanComparison;
@@ -123,6 +124,7 @@ public final class Planner {
         ConfigApplyRequest all = PlanSteps.requests(source, items, 1)
                 .get(0)
                 .setForce(options.getForce())
+                .addAllAllow(options.getAllowList())
                 .setAllowUnresolved(options.getAllowUnresolved())
                 .build();
         Release release = mayWrite(all) ? new Release(context, caller, all, false) : null;
@@ -140,7 +142,9 @@ public final class Planner {
                     : new Prerequisites(context.view(), new ConfigKeyspaceReader(view), references, source, proposed);
             Function<Boolean, PlanOrder> orders =
                     deletionsFirst -> new PlanOrder(caller.namespace(), source, items, ruled, deletionsFirst)
-                            .divide(prerequisites, options.getForce());
+                            .divide(
+                                    prerequisites,
+                                    options.getForce() || options.getAllowList().contains(Harm.BROKEN_REFERENCES.id()));
             PlanOrder order = release != null && quotas.limitsStorage(caller.namespace())
                     ? withinQuota(orders, release.writes(view), view)
                     : orders.apply(false);

@@ -19,6 +19,7 @@ import dev.store.server.core.records.RecordCreator;
 import dev.store.server.core.records.Records;
 import dev.store.server.service.configuration.reference.References;
 import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.state.EntryVersion;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -152,8 +153,7 @@ final class ApprovalCheck {
         ConfigVersionRecord version = versions.get(0);
         List<ConfigCanaryStep> steps = version.getCanaryStepsList();
         return steps.get(steps.size() - 1).getAction() == ConfigCanaryStep.Action.ACTION_ABORTED
-                || version.getReview().getRequestId() != 0
-                || steps.stream().anyMatch(step -> step.getReview().getRequestId() != 0);
+                || EntryVersion.isApproved(version.getReview(), steps);
     }
 
     private static ConfigVersionRecord copied(ConfigVersionRecord version, ConfigEntry original) {

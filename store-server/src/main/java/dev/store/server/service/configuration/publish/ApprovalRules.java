@@ -10,10 +10,8 @@ import dev.store.server.service.configuration.reference.References;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.Reference;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -22,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides which writes need approval in one namespace, for one read on one thread. It may block.
  *
- * <p>A rule covers its group, the groups that a Spring label can serve in its place, and what these import. A rule with references
- * also covers the targets of their placeholders. Imports and placeholders count transitively, also while the target is missing.
+ * <p>A rule covers its group, the groups that a Spring label can serve in its place, and the targets of their imports and
+ * placeholders. These count transitively, also while the target is missing.
  * Only a manager of the whole namespace sets such rules, or a team could block the writes of another by referring to its entries.
  */
 public final class ApprovalRules {
@@ -40,8 +38,8 @@ public final class ApprovalRules {
     private final Set<String> groups = new TreeSet<>();
     private @Nullable Extent extent;
 
-    /** The rules that follow imports (true), and those that follow all references (false). */
-    private final Map<Boolean, ApprovalRules> following = new HashMap<>();
+    /** The rules that follow references. */
+    private @Nullable ApprovalRules following;
 
     private ApprovalRules(String namespace, long revision, List<ReviewRule> rules, ReferenceGraph graph) {
         this.namespace = namespace;
@@ -92,21 +90,20 @@ public final class ApprovalRules {
     }
 
     /** Whether a rule would cover the target of a reference, once an entry has it. */
-    public boolean follows(EntryName name, Reference reference) {
-        return following
-                .computeIfAbsent(reference.isImport(), imports -> {
-                    List<ReviewRule> followers = rules.stream()
-                            .filter(rule -> imports ? !rule.getWithoutImports() : rule.getWithReferences())
-                            .toList();
-                    return new ApprovalRules(namespace, revision, followers, graph);
-                })
-                .covers(name);
+    public boolean follows(EntryName name) {
+        if (following == null) {
+            following = new ApprovalRules(
+                    namespace,
+                    revision,
+                    rules.stream().filter(ReviewRule::getWithReferences).toList(),
+                    graph);
+        }
+        return following.covers(name);
     }
 
     private Extent extent() {
         if (extent == null) {
-            Set<Reference> reached = closure(false);
-            reached.addAll(closure(true));
+            Set<Reference> reached = closure();
             extent = new Extent(
                     reached.stream()
                             .filter(reference -> !reference.isPattern())
@@ -117,14 +114,14 @@ public final class ApprovalRules {
         return extent;
     }
 
-    private Set<Reference> closure(boolean withReferences) {
+    private Set<Reference> closure() {
         List<EntryName> roots = new ArrayList<>();
         rules.stream()
-                .filter(rule -> rule.getWithReferences() == withReferences && !rule.getWithoutImports())
+                .filter(ReviewRule::getWithReferences)
                 .flatMap(rule -> groupsOf(rule).stream())
                 .distinct()
                 .forEach(group -> roots.addAll(graph.sources(namespace, group)));
-        return graph.closure(roots, !withReferences);
+        return graph.closure(roots);
     }
 
     /**

@@ -3,6 +3,7 @@ package dev.store.server.service.configuration.publish;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigEntry;
@@ -14,6 +15,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigGrayRecord;
+import dev.store.raft.v1.ConfigGrayRecordOrBuilder;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.service.configuration.request.ConfigPermissions;
@@ -23,6 +25,7 @@ import dev.store.server.service.configuration.state.EntryState;
 import dev.store.server.service.configuration.state.EntryVersion;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -100,22 +103,38 @@ public final class AutoAbort {
                 || record.getRejectionsFromList().contains(principal);
     }
 
-    /** Lists the releases that every reader could abort although access control is enforced, for {@code store doctor}. */
-    public static Stream<String> problems(ConfigContext context, Caller caller) {
-        if (context.authorizer().table().mode() != AccessMode.ACCESS_MODE_ENFORCE) {
-            return Stream.empty();
+    /** A subscriber chooses its own instance id, so only a list of principals keeps other readers from aborting a release. */
+    private static boolean lacksPrincipals(ConfigContext context, ConfigGrayRecordOrBuilder record) {
+        return record.getAutoAbort() > 0
+                && record.getRejectionsFromCount() == 0
+                && context.authorizer().table().mode() == AccessMode.ACCESS_MODE_ENFORCE;
+    }
+
+    /** Refuses a release that every reader could abort although access control is enforced. */
+    static void requirePrincipals(ConfigContext context, ConfigGrayRecordOrBuilder record) {
+        if (lacksPrincipals(context, record)) {
+            throw new StoreException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "with an automatic abort, every reader of the entry could abort the release under a borrowed instance id;"
+                            + " name the application's user or token:NAME with --rejections-from");
         }
+    }
+
+    private boolean aborts(ConfigGrayRecord record) {
+        return record.getAutoAbort() > 0 && !lacksPrincipals(context, record);
+    }
+
+    /** Lists the releases that were started without principals before access control was enforced, for {@code store doctor}. */
+    public static Stream<String> problems(ConfigContext context, Caller caller) {
         PermissionSet permissions = context.authorizer().permissions(caller);
         return context.view()
                 .canaries()
-                .filter(state -> state.canaryRecord() != null
-                        && record(state).getAutoAbort() > 0
-                        && record(state).getRejectionsFromCount() == 0)
+                .filter(state -> state.canaryRecord() != null && lacksPrincipals(context, record(state)))
                 .map(EntryState::name)
                 .filter(name -> permissions.allows(ConfigPermissions.readPermission(name)))
                 .limit(MAX_LISTED)
-                .map(name -> "every reader can abort the canary release of " + name + " (namespace " + name.namespace()
-                        + "); start it with --rejections-from");
+                .map(name -> "the canary release of " + name + " (namespace " + name.namespace()
+                        + ") does not abort by itself; start it again with --rejections-from");
     }
 
     /** Ends the retries. */
@@ -129,7 +148,7 @@ public final class AutoAbort {
         ConfigGrayRecord record = state == null ? null : state.canaryRecord();
         return record != null
                         && record.getVersion() == release.version
-                        && (record.getAutoAbort() > 0 || record.getRejectedByCount() == 0)
+                        && (aborts(record) || record.getRejectedByCount() == 0)
                 ? state
                 : null;
     }
@@ -217,7 +236,7 @@ public final class AutoAbort {
                     return CompletableFuture.completedFuture(true);
                 }
             }
-            if (record.getAutoAbort() > 0 && all.size() >= record.getAutoAbort()) {
+            if (aborts(record) && all.size() >= record.getAutoAbort()) {
                 decided = state.canaryRelease().orElseThrow().toBuilder()
                         .clearRejectedBy()
                         .addAllRejectedBy(all)
@@ -248,7 +267,9 @@ public final class AutoAbort {
                                             ConfigEndGrayRequest.newBuilder()
                                                     .setExpectedVersion(release.version)
                                                     .setComment(ConfigRequests.sanitize(reason))
-                                                    .build())))
+                                                    .build(),
+                                            // The release has asked for this abort, so nothing enforces this check.
+                                            new HarmCheck(List.of(), false))))
                     .thenApply(response -> {
                         LOG.info(
                                 "Aborted the canary release of {} version {} in namespace {}, because subscribers rejected it",

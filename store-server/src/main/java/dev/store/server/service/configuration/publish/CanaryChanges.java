@@ -1,6 +1,7 @@
 package dev.store.server.service.configuration.publish;
 
 import dev.store.api.Limits;
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigCanaryStep;
@@ -29,9 +30,9 @@ import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.EntryState;
 import dev.store.server.service.configuration.state.EntryVersion;
 import dev.store.server.service.configuration.state.VersionNumbers;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -57,11 +58,11 @@ public final class CanaryChanges {
         final Caller caller;
         final EntryName name;
         final boolean endsCanary;
-        final ProtectionWarnings protection;
+        final HarmCheck harms;
         final Set<String> warnings = new ConcurrentSkipListSet<>();
 
-        Change(Caller caller, EntryName name, boolean endsCanary, boolean keepProtection) {
-            this.protection = new ProtectionWarnings(caller, keepProtection);
+        Change(Caller caller, EntryName name, boolean endsCanary, HarmCheck harms) {
+            this.harms = harms;
             this.caller = caller;
             this.name = name;
             this.endsCanary = endsCanary;
@@ -87,11 +88,6 @@ public final class CanaryChanges {
         }
 
         @Override
-        public List<String> lostProtection() {
-            return protection.planned();
-        }
-
-        @Override
         public ConfigGrayResponse response(CommandResult result) {
             ConfigRecord before = ConfigRecord.getDefaultInstance();
             ConfigRecord after = ConfigRecord.getDefaultInstance();
@@ -108,14 +104,13 @@ public final class CanaryChanges {
                     .setVersion(endsCanary ? before.getGrayVersion() : after.getGrayVersion())
                     .setNewestVersion(after.getDeleted() ? 0 : after.getNewestVersion())
                     .addAllWarnings(warnings)
-                    .addAllWarnings(protection.committed())
                     .build();
         }
     }
 
     /** Starts a canary release, or changes the content or the rule of the active one. */
-    public OptimisticTxnRunner.Change<ConfigGrayResponse> start(
-            Caller caller, EntryName name, ConfigStartGrayRequest request) {
+    OptimisticTxnRunner.Change<ConfigGrayResponse> start(
+            Caller caller, EntryName name, ConfigStartGrayRequest request, HarmCheck harms) {
         int count = request.getAutoAbort();
         if (request.hasAutoAbort()
                 && (count < 0 || count > Limits.CONFIG_AUTO_ABORT_INSTANCES || !request.hasDraft())) {
@@ -127,7 +122,7 @@ public final class CanaryChanges {
                             : "none, because only the rule changes");
         }
         checkPrincipals(request);
-        return new Start(caller, name, request);
+        return new Start(caller, name, request, harms);
     }
 
     private static void checkPrincipals(ConfigStartGrayRequest request) {
@@ -150,8 +145,8 @@ public final class CanaryChanges {
     private final class Start extends Change {
         private final ConfigStartGrayRequest request;
 
-        Start(Caller caller, EntryName name, ConfigStartGrayRequest request) {
-            super(caller, name, false, request.getKeepProtection());
+        Start(Caller caller, EntryName name, ConfigStartGrayRequest request, HarmCheck harms) {
+            super(caller, name, false, harms);
             this.request = request;
         }
 
@@ -201,7 +196,10 @@ public final class CanaryChanges {
                 context.rejectionsFrom().require("canary releases that count only some principals");
                 record.clearRejectionsFrom().addAllRejectionsFrom(request.getRejectionsFromList());
             }
-            return request.hasDraft() ? record.clearRejectedBy() : record;
+            if (request.hasDraft()) {
+                AutoAbort.requirePrincipals(context, record.clearRejectedBy());
+            }
+            return record;
         }
 
         /** @param kept the canary version, if only the rule changes */
@@ -224,7 +222,7 @@ public final class CanaryChanges {
                     }
                 }
                 if (state.canaryRecord() != null) {
-                    checkRuleChange(this, state.canaryRecord().getRule(), rule, request.hasDraft());
+                    checkRuleChange(this, state.canaryRecord(), rule, request.hasDraft());
                 }
                 command.put(
                         name.key(RecordKind.CONFIG_GRAY),
@@ -241,19 +239,30 @@ public final class CanaryChanges {
     }
 
     /** A new rule can move clients in both directions between the stable version and the canary version. */
-    private void checkRuleChange(Change change, ConfigGrayRule before, ConfigGrayRule after, boolean hasDraft) {
-        Set<String> lost = new LinkedHashSet<>();
-        if (hasDraft) {
-            lost.addAll(change.protection.planned());
-        } else if (!includes(before, after)) {
-            lost.addAll(context.validator().lostProtection(change.name, ReleaseStep.WIDEN_CANARY, null));
+    private void checkRuleChange(Change change, ConfigGrayRecord release, ConfigGrayRule after, boolean hasDraft) {
+        if (!hasDraft && !includes(release.getRule(), after)) {
+            checkWidening(change, release);
         }
-        if (!includes(after, before)) {
-            context.validator()
-                    .lostProtection(change.name, ReleaseStep.NARROW_CANARY, null)
-                    .forEach(text -> lost.add(text + " (for the clients that leave the canary release)"));
+        if (!includes(after, release.getRule())) {
+            change.harms.add(
+                    Harm.LOST_PROTECTION,
+                    context.validator().lostProtection(change.name, ReleaseStep.NARROW_CANARY, null).stream()
+                            .map(text -> text + " (for the clients that leave the canary release)")
+                            .toList());
         }
-        change.protection.plan(List.copyOf(lost));
+    }
+
+    /** Checks a step that gives the canary version to more clients. */
+    private void checkWidening(Change change, ConfigGrayRecord release) {
+        change.harms.add(
+                Harm.LOST_PROTECTION, context.validator().lostProtection(change.name, ReleaseStep.WIDEN_CANARY, null));
+        if (release.getRejectedByCount() > 0) {
+            change.harms.add(
+                    Harm.REJECTED_VERSION,
+                    List.of("version " + release.getVersion() + " of " + change.name + " was rejected by "
+                            + String.join(", ", HarmCheck.shortened(release.getRejectedByList()))
+                            + ", and the change gives it to more subscribers"));
+        }
     }
 
     /** Whether two rules differ only in that the first selects a larger percentage, if at all. */
@@ -311,7 +320,7 @@ public final class CanaryChanges {
                 name,
                 state,
                 request.getDraft().hasExpectedVersion() ? request.getDraft().getExpectedVersion() : null);
-        Publication release = new Publication(context, order, change.protection);
+        Publication release = new Publication(context, order, change.harms);
         ConfigEntry next =
                 release.version(item, state, order).toBuilder().setGray(true).build();
         change.warnings.addAll(release.warnings());
@@ -349,18 +358,20 @@ public final class CanaryChanges {
     }
 
     /** Makes the canary version the newest version. */
-    public OptimisticTxnRunner.Change<ConfigGrayResponse> promote(
-            Caller caller, EntryName name, ConfigEndGrayRequest request) {
-        return new Change(caller, name, true, request.getKeepProtection()) {
+    OptimisticTxnRunner.Change<ConfigGrayResponse> promote(
+            Caller caller, EntryName name, ConfigEndGrayRequest request, HarmCheck harms) {
+        return new Change(caller, name, true, harms) {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
                 EntryState state = activeCanary(name, request);
                 return content(state)
                         .thenCompose(version -> context.pool().work().submit(caller, () -> {
-                            context.validator().content(name, opened(name, version), AssumedSchemas.NONE);
+                            ConfigEntry plain = opened(name, version);
+                            context.validator().content(name, plain, AssumedSchemas.NONE);
+                            harms.add(Harm.EMPTY_CONTENT, EmptyContent.of(name, state, plain));
                             RecordCommand command = RecordCommand.by(caller);
                             context.validator().authorize(caller, PROMOTE, Map.of(name, version), command, revision);
-                            protection.plan(context.validator().lostProtection(name, ReleaseStep.WIDEN_CANARY, null));
+                            checkWidening(this, Objects.requireNonNull(state.canaryRecord()));
                             PublishValidator.requireUnchanged(command, name, state);
                             PublishValidator.requireNoNewSchema(command, List.of(name), revision);
                             command.putReturningPrevious(
@@ -385,9 +396,9 @@ public final class CanaryChanges {
     }
 
     /** Aborts a canary release. Its version stays in the history, marked as a canary version. */
-    public OptimisticTxnRunner.Change<ConfigGrayResponse> abort(
-            Caller caller, EntryName name, ConfigEndGrayRequest request) {
-        return new Change(caller, name, true, request.getKeepProtection()) {
+    OptimisticTxnRunner.Change<ConfigGrayResponse> abort(
+            Caller caller, EntryName name, ConfigEndGrayRequest request, HarmCheck harms) {
+        return new Change(caller, name, true, harms) {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
                 EntryState state = activeCanary(name, request);
@@ -400,7 +411,9 @@ public final class CanaryChanges {
 
             private OptimisticTxnRunner.Plan<ConfigGrayResponse> planNow(
                     EntryState state, ConfigEntry version, boolean withStep) {
-                protection.plan(context.validator().lostProtection(name, ReleaseStep.NARROW_CANARY, null));
+                harms.add(
+                        Harm.LOST_PROTECTION,
+                        context.validator().lostProtection(name, ReleaseStep.NARROW_CANARY, null));
                 RecordCommand command = RecordCommand.by(caller);
                 PublishValidator.requireUnchanged(command, name, state);
                 command.putReturningPrevious(

@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.publish;
 
+import dev.store.api.configuration.Harm;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigDeleteResponse;
 import dev.store.api.v1.ConfigDeletion;
@@ -29,14 +30,14 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
     private final Caller caller;
     private final List<Item> items;
     private final ConfigEntry attribution;
-    private final ProtectionWarnings protection;
+    private final HarmCheck harms;
 
     /**
      * @param attribution carries the author and the comment
      */
-    public ConfigDeletionChange(
-            Caller caller, ConfigContext context, List<Item> items, ConfigEntry attribution, boolean keepProtection) {
-        this.protection = new ProtectionWarnings(caller, keepProtection);
+    ConfigDeletionChange(
+            Caller caller, ConfigContext context, List<Item> items, ConfigEntry attribution, HarmCheck harms) {
+        this.harms = harms;
         this.context = context;
         this.caller = caller;
         this.items = items;
@@ -83,16 +84,14 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
                             .build()));
             PublishValidator.deleteOldVersions(command, item.name, state, firstKept);
         }
-        protection.plan(items.stream()
-                .flatMap(item -> context.validator().lostProtection(item.name, ReleaseStep.REPLACE, null).stream())
-                .toList());
+        harms.add(
+                Harm.LOST_PROTECTION,
+                items.stream()
+                        .flatMap(item ->
+                                context.validator().lostProtection(item.name, ReleaseStep.REPLACE, null).stream())
+                        .toList());
         items.forEach(item -> command.thenRead(item.name.key(RecordKind.CONFIG)));
         return command;
-    }
-
-    @Override
-    public List<String> lostProtection() {
-        return protection.planned();
     }
 
     @Override
@@ -100,7 +99,6 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
         return ConfigDeleteResponse.newBuilder()
                 .setHeader(context.headers().at(result.getRevision()))
                 .addAllOutcomes(Publication.outcomes(result))
-                .addAllWarnings(protection.committed())
                 .build();
     }
 }

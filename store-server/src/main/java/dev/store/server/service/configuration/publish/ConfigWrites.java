@@ -14,6 +14,7 @@ import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrayResponse;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigPurgeRequest;
@@ -35,24 +36,43 @@ import java.util.concurrent.CompletableFuture;
 public final class ConfigWrites {
     private final ConfigContext context;
     private final CanaryChanges canaries;
+    private final boolean approval;
 
     public ConfigWrites(ConfigContext context) {
+        this(context, false);
+    }
+
+    private ConfigWrites(ConfigContext context, boolean approval) {
         this.context = context;
         this.canaries = new CanaryChanges(context);
+        this.approval = approval;
+    }
+
+    /** The same writes, for a caller who approves another principal's request. */
+    public ConfigWrites forApproval() {
+        return new ConfigWrites(context, true);
     }
 
     public Change<ConfigPublishResponse> publish(Caller caller, ConfigPublishRequest request) {
         if (request.getAssumedSchemasCount() > 0) {
             throw ConfigRequests.invalid("assumed_schemas", "set", "only in a dry run");
         }
-        return new Publication(context, order(caller, request), request.getKeepProtection());
+        HarmCheck harms = new HarmCheck(request.getAllowList(), approval);
+        return new CheckedWrite<>(
+                context,
+                caller,
+                ConfigGrpc.getPublishMethod(),
+                request,
+                harms,
+                new Publication(context, order(caller, request), harms));
     }
 
     public CompletableFuture<ConfigPublishResponse> dryRun(Caller caller, ConfigPublishRequest request) {
         Publication.Request order = order(caller, request);
-        Publication publication = new Publication(context, order, request.getKeepProtection());
+        HarmCheck harms = new HarmCheck(request.getAllowList(), approval);
+        Publication publication = new Publication(context, order, harms);
         publication.assume(AssumedSchemas.of(caller.namespace(), request));
-        return new DryRun(context, order, publication).run();
+        return new DryRun(context, order, publication, harms).run();
     }
 
     private Publication.Request order(Caller caller, ConfigPublishRequest request) {
@@ -93,7 +113,14 @@ public final class ConfigWrites {
         if (request.getToVersion() <= 0) {
             throw ConfigRequests.invalid("to_version", String.valueOf(request.getToVersion()), "1 or more");
         }
-        return new Rollback(caller, context, name, request);
+        HarmCheck harms = new HarmCheck(request.getAllowList(), approval);
+        return new CheckedWrite<>(
+                context,
+                caller,
+                ConfigGrpc.getRollbackMethod(),
+                request,
+                harms,
+                new Rollback(caller, context, name, request, harms));
     }
 
     public Change<ConfigDeleteResponse> delete(Caller caller, ConfigDeleteRequest request) {
@@ -105,21 +132,23 @@ public final class ConfigWrites {
                 .setAuthor(request.getAuthor())
                 .setComment(request.getComment())
                 .build();
-        return new ConfigDeletionChange(caller, context, items, attribution, request.getKeepProtection());
+        HarmCheck harms = new HarmCheck(request.getAllowList(), approval);
+        return new CheckedWrite<>(
+                context,
+                caller,
+                ConfigGrpc.getDeleteMethod(),
+                request,
+                harms,
+                new ConfigDeletionChange(caller, context, items, attribution, harms));
     }
 
     public Change<ConfigApplyResponse> apply(Caller caller, ConfigApplyRequest request) {
-        return apply(caller, request, false);
-    }
-
-    /** Validates a release, which the caller may be approving for another principal. */
-    public Change<ConfigApplyResponse> apply(Caller caller, ConfigApplyRequest request, boolean approved) {
         int changes = request.getDraftsCount() + request.getDeletionsCount() + request.getSchemasCount();
         if (changes > Limits.CONFIG_STEP_CHANGES) {
             throw ConfigRequests.tooLarge("changes", String.valueOf(changes), Limits.CONFIG_STEP_CHANGES);
         }
         ConfigRequests.between("changes", changes, 1, Limits.CONFIG_STEP_CHANGES);
-        return new Release(context, caller, request, approved);
+        return new Release(context, caller, request, approval);
     }
 
     public Change<ConfigPurgeResponse> purge(Caller caller, ConfigPurgeRequest request) {
@@ -147,15 +176,36 @@ public final class ConfigWrites {
         if (request.hasRule()) {
             ConfigRequests.rule(request.getRule());
         }
-        return canaries.start(caller, name, request);
+        HarmCheck harms = new HarmCheck(request.getAllowList(), approval);
+        return new CheckedWrite<>(
+                context,
+                caller,
+                ConfigGrpc.getStartGrayMethod(),
+                request,
+                harms,
+                canaries.start(caller, name, request, harms));
     }
 
     public Change<ConfigGrayResponse> promoteGray(Caller caller, ConfigEndGrayRequest request) {
-        return canaries.promote(caller, endGray(caller, request), request);
+        HarmCheck harms = new HarmCheck(request.getAllowList(), approval);
+        return new CheckedWrite<>(
+                context,
+                caller,
+                ConfigGrpc.getPromoteGrayMethod(),
+                request,
+                harms,
+                canaries.promote(caller, endGray(caller, request), request, harms));
     }
 
     public Change<ConfigGrayResponse> abortGray(Caller caller, ConfigEndGrayRequest request) {
-        return canaries.abort(caller, endGray(caller, request), request);
+        HarmCheck harms = new HarmCheck(request.getAllowList(), approval);
+        return new CheckedWrite<>(
+                context,
+                caller,
+                ConfigGrpc.getAbortGrayMethod(),
+                request,
+                harms,
+                canaries.abort(caller, endGray(caller, request), request, harms));
     }
 
     private static EntryName endGray(Caller caller, ConfigEndGrayRequest request) {
@@ -167,7 +217,7 @@ public final class ConfigWrites {
     }
 
     public Change<ConfigSetSchemaResponse> setSchema(Caller caller, ConfigSetSchemaRequest request) {
-        return new SchemaChanges(context).set(caller, request);
+        return new SchemaChanges(context).set(caller, request, new HarmCheck(request.getAllowList(), approval));
     }
 
     public Change<ConfigDeleteSchemaResponse> deleteSchema(Caller caller, ConfigDeleteSchemaRequest request) {

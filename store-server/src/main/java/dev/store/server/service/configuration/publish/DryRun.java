@@ -13,6 +13,7 @@ import dev.store.server.service.configuration.secret.Secrets;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.EntryState;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
@@ -21,8 +22,10 @@ public final class DryRun {
     private final ConfigContext context;
     private final Publication.Request order;
     private final Publication release;
+    private final HarmCheck harms;
 
-    public DryRun(ConfigContext context, Publication.Request order, Publication release) {
+    DryRun(ConfigContext context, Publication.Request order, Publication release, HarmCheck harms) {
+        this.harms = harms;
         this.context = context;
         this.order = order;
         this.release = release;
@@ -50,10 +53,14 @@ public final class DryRun {
                     response.addOutcomes(outcome);
                 }
                 release.checkTogether(versions, RecordCommand.by(order.by()), revision);
+                List<String> references = harms.addReferences(
+                        context.references().check(order.by(), view).ofOwnDrafts(),
+                        versions,
+                        name -> CheckedWrite.hasNoReaders(context, name));
+                harms.enforce();
                 return response.addAllWarnings(release.warnings())
-                        .addAllWarnings(release.lostProtection())
-                        .addAllWarnings(
-                                context.references().check(order.by(), view).warnings(versions))
+                        .addAllWarnings(harms.warnings())
+                        .addAllWarnings(references)
                         .build();
             });
         });

@@ -72,8 +72,13 @@ public final class OptimisticTxnRunner {
             return Set.of();
         }
 
-        /** Describes the protection that the latest plan removes from traffic policies and gateways. */
-        default List<String> lostProtection() {
+        /** Describes the harms of the latest plan that its request allows, as far as every reader of the entries may know them. */
+        default List<String> allowedHarms() {
+            return List.of();
+        }
+
+        /** The warnings about the references of the latest plan. Only its caller may see them. */
+        default List<String> referenceWarnings() {
             return List.of();
         }
     }
@@ -245,6 +250,7 @@ public final class OptimisticTxnRunner {
                     APPROVAL_REQUIRED,
                     REQUEST_CLOSED,
                     READ_ONLY_COPY,
+                    UNSAFE_CHANGE,
                     QUOTA_EXCEEDED,
                     GRAY_NOT_FOUND -> true;
             default -> false;

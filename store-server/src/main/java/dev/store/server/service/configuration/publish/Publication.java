@@ -2,6 +2,7 @@ package dev.store.server.service.configuration.publish;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
@@ -77,20 +78,15 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
     private final Request order;
     private final Set<String> warnings = new ConcurrentSkipListSet<>();
 
-    private final ProtectionWarnings protection;
+    private final HarmCheck harms;
     private final SecretDrafts secrets;
     /** A dry run or a release sets it, before it validates the drafts. */
     private AssumedSchemas assumed = AssumedSchemas.NONE;
     /** Each attempt reads them again, in {@link #prepare}. */
     private volatile BaseStates bases = BaseStates.NONE;
 
-    /** @param keepProtection whether to refuse versions that remove protection, instead of warning about them */
-    public Publication(ConfigContext context, Request order, boolean keepProtection) {
-        this(context, order, new ProtectionWarnings(order.by, keepProtection));
-    }
-
-    Publication(ConfigContext context, Request order, ProtectionWarnings protection) {
-        this.protection = protection;
+    Publication(ConfigContext context, Request order, HarmCheck harms) {
+        this.harms = harms;
         this.context = context;
         this.order = order;
         this.secrets = new SecretDrafts(context, order.by);
@@ -201,9 +197,12 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
                         order.by, method.getFullMethodName(), versions, command, revision, order.allowUnknownServices);
         ReleaseStep step =
                 order.cause == ConfigCause.CONFIG_CAUSE_GRAY ? ReleaseStep.START_CANARY : ReleaseStep.REPLACE;
-        protection.plan(versions.entrySet().stream()
-                .flatMap(next -> context.validator().lostProtection(next.getKey(), step, next.getValue()).stream())
-                .toList());
+        harms.add(
+                Harm.LOST_PROTECTION,
+                versions.entrySet().stream()
+                        .flatMap(next ->
+                                context.validator().lostProtection(next.getKey(), step, next.getValue()).stream())
+                        .toList());
     }
 
     private void put(RecordCommand command, EntryName name, @Nullable EntryState state, ConfigEntry next, long young) {
@@ -262,7 +261,10 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
         }
         ConfigEntry version = next.build();
         check(item.name, version, restores, restores || draft.getRestored());
-        warnings.addAll(secrets.warnings(item, state, version));
+        warnings.addAll(secrets.warnings(item, state, version, harms));
+        if (differs(state, version)) {
+            harms.add(Harm.EMPTY_CONTENT, EmptyContent.of(item.name, state, version));
+        }
         return version;
     }
 
@@ -311,11 +313,6 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
         return warnings;
     }
 
-    @Override
-    public List<String> lostProtection() {
-        return protection.planned();
-    }
-
     boolean differs(@Nullable EntryState state, ConfigEntry next) {
         if (state == null || state.newest() == null || !state.exists()) {
             return true;
@@ -335,10 +332,7 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
     @Override
     public ConfigPublishResponse response(CommandResult result) {
         secrets.audit(result.getRevision());
-        return response(context, result).toBuilder()
-                .addAllWarnings(warnings)
-                .addAllWarnings(protection.committed())
-                .build();
+        return response(context, result).toBuilder().addAllWarnings(warnings).build();
     }
 
     static ConfigPublishResponse response(ConfigContext context, CommandResult result) {

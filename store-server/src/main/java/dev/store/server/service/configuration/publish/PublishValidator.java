@@ -234,7 +234,7 @@ public final class PublishValidator {
         }
         List<String> lost =
                 rule.lostProtection(name.namespace(), name.name(), step, next == null ? null : draft(name, next));
-        return ProtectionWarnings.shortened(lost).stream()
+        return HarmCheck.shortened(lost).stream()
                 .map(text -> name + ": " + text)
                 .toList();
     }

@@ -1,7 +1,7 @@
 package dev.store.server.service.configuration.publish;
 
 import com.google.protobuf.ByteString;
-import dev.store.api.error.ErrorCode;
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigApplyResponse;
@@ -23,7 +23,6 @@ import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.regions.RegionNames;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
-import dev.store.server.service.configuration.reference.BrokenReference;
 import dev.store.server.service.configuration.reference.ReferenceCheck;
 import dev.store.server.service.configuration.request.ConfigRequests;
 import dev.store.server.service.configuration.request.EntryName;
@@ -31,6 +30,7 @@ import dev.store.server.service.configuration.schema.AttachedSchema;
 import dev.store.server.service.configuration.schema.JsonSchema;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import io.grpc.MethodDescriptor;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -53,9 +53,6 @@ import java.util.stream.Stream;
  * has decided on those, perhaps by force.
  */
 public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResponse> {
-    /** An error must fit into gRPC's trailers. */
-    private static final int NAMED_REFERENCES = 5;
-
     private static final int MAX_WARNINGS = 100;
 
     private static final ConfigEntry DELETED =
@@ -65,6 +62,7 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
     private final Caller caller;
     private final ConfigApplyRequest request;
     private final boolean approved;
+    private final HarmCheck harms;
     private final List<EntryName> published;
     private final List<EntryName> deleted;
     private final Set<EntryName> entries = new HashSet<>();
@@ -79,6 +77,7 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
     /** @param approved whether the caller approves another principal's request */
     public Release(ConfigContext context, Caller caller, ConfigApplyRequest request, boolean approved) {
         this.approved = approved;
+        this.harms = new HarmCheck(allowed(caller, request), approved);
         this.context = context;
         this.caller = caller;
         this.request = request;
@@ -102,14 +101,27 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
                         caller,
                         /* force= */ RegionNames.isLink(caller),
                         /* allowUnknownServices= */ true),
-                request.getKeepProtection());
+                harms);
         AssumedSchemas assumed = readSchemas();
         publication.assume(RegionNames.isLink(caller) ? AssumedSchemas.IGNORED : assumed);
         ConfigEntry attribution = ConfigEntry.newBuilder()
                 .setAuthor(request.getAuthor())
                 .setComment(request.getComment())
                 .build();
-        deletion = new ConfigDeletionChange(caller, context, deletions, attribution, request.getKeepProtection());
+        deletion = new ConfigDeletionChange(caller, context, deletions, attribution, harms);
+    }
+
+    /** The home of a copy has decided on every harm but the references, which differ between regions. */
+    private static List<String> allowed(Caller caller, ConfigApplyRequest request) {
+        List<String> allowed = new ArrayList<>(request.getAllowList());
+        if (RegionNames.isLink(caller)) {
+            allowed.addAll(Harm.ids());
+            allowed.remove(Harm.BROKEN_REFERENCES.id());
+        }
+        if (request.getForce()) {
+            allowed.add(Harm.BROKEN_REFERENCES.id());
+        }
+        return allowed;
     }
 
     private AssumedSchemas readSchemas() {
@@ -142,12 +154,13 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
         publication.checkTogether(proposed, unused, view.revision());
         deletion.write(unused, false);
         deleted.forEach(name -> proposed.put(name, DELETED));
-        checkReferences(references, proposed);
+        refuseHarms(references, proposed);
         return proposed;
     }
 
     @Override
     public CompletableFuture<Plan<ConfigApplyResponse>> plan(long revision) {
+        harms.reset();
         return prepare()
                 .thenCompose(known -> context.cleanup().isReached())
                 .thenCompose(known -> context.expiry().oldestToKeep(published))
@@ -190,7 +203,7 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
             return Plan.unchanged(response(indexed, publication.unchangedOutcomes()));
         }
         ReferenceCheck references = context.references().check(caller, view).ofOwnDrafts();
-        checkReferences(references, written.changed);
+        refuseHarms(references, written.changed);
         references.guard(written.command);
         if (written.changed.keySet().stream().anyMatch(name -> !isNew(name))) {
             // Any entry of the namespace could begin to use what this release replaces or deletes.
@@ -212,7 +225,8 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
             }
             List<ConfigViolation> violations = RegionNames.isLink(caller)
                     ? List.of()
-                    : new SchemaViolations(context, caller, stored, compile(target, change.getSchema()), schemaWarnings)
+                    : new SchemaViolations(
+                                    context, caller, stored, compile(target, change.getSchema()), schemaWarnings, harms)
                             .of(target, entries);
             if (!violations.isEmpty()) {
                 throw SchemaViolations.refusal(violations, "content that satisfies the new schema of " + target);
@@ -230,27 +244,9 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
         }
     }
 
-    private void checkReferences(ReferenceCheck references, Map<EntryName, ConfigEntry> proposed) {
-        List<BrokenReference> all = approved ? references.brokenForAnyReader(proposed) : references.broken(proposed);
-        List<String> refused = all.stream()
-                .filter(one -> one.certain() && !(request.getAllowUnresolved() && isNew(one.entry())))
-                .map(BrokenReference::message)
-                .toList();
-        if (!refused.isEmpty() && !request.getForce()) {
-            throw new StoreException(
-                    ErrorCode.PLACEHOLDER_UNRESOLVED,
-                    "the change would break references: " + String.join("; ", shortened(refused, NAMED_REFERENCES))
-                            + "; provide the missing values first, or force the change (--force)");
-        }
-        List<String> unchecked = approved ? List.of() : references.unchecked(proposed);
-        broken = shortened(
-                Stream.of(
-                                all.stream().map(BrokenReference::message).toList(),
-                                unchecked,
-                                references.newSecrets(proposed))
-                        .flatMap(List::stream)
-                        .toList(),
-                MAX_WARNINGS / 4);
+    private void refuseHarms(ReferenceCheck references, Map<EntryName, ConfigEntry> proposed) {
+        broken = harms.addReferences(references, proposed, name -> request.getAllowUnresolved() && isNew(name));
+        harms.enforce();
     }
 
     private boolean isNew(EntryName name) {
@@ -276,17 +272,15 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
     }
 
     @Override
-    public List<String> lostProtection() {
-        return Stream.of(publication.lostProtection(), deletion.lostProtection())
-                .flatMap(List::stream)
-                .toList();
+    public List<String> allowedHarms() {
+        return harms.warnings();
     }
 
     /** The warnings of the latest attempt or validation, the most serious first. */
     @Override
     public Set<String> warnings() {
         return new LinkedHashSet<>(shortened(
-                Stream.of(broken, lostProtection(), publication.warnings(), schemaWarnings)
+                Stream.of(broken, allowedHarms(), publication.warnings(), schemaWarnings)
                         .flatMap(Collection::stream)
                         .toList(),
                 MAX_WARNINGS));
@@ -294,9 +288,14 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
 
     @Override
     public ConfigApplyResponse response(CommandResult result) {
-        // These responses log the protection that was removed.
+        // This audits the secrets that became plain.
         publication.response(result);
-        deletion.response(result);
+        if (approved) {
+            harms.committed(context, caller, ConfigGrpc.getApplyMethod(), request, result.getRevision());
+        } else {
+            // Every call of Apply is audited.
+            harms.log(caller);
+        }
         schemas.forEach((target, change) -> auditSchema(target, change, result.getRevision()));
         return response(result.getRevision(), Publication.outcomes(result));
     }

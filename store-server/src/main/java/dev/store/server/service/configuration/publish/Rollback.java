@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.publish;
 
+import dev.store.api.configuration.Harm;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigDraft;
@@ -26,17 +27,14 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
     private final EntryName name;
     private final ConfigRollbackRequest request;
     private final Caller caller;
-    private final ProtectionWarnings protection;
+    private final HarmCheck harms;
 
-    /** The warnings of the last plan. */
-    private volatile List<String> warnings = List.of();
-
-    public Rollback(Caller caller, ConfigContext context, EntryName name, ConfigRollbackRequest request) {
+    Rollback(Caller caller, ConfigContext context, EntryName name, ConfigRollbackRequest request, HarmCheck harms) {
         this.context = context;
         this.name = name;
         this.request = request;
         this.caller = caller;
-        this.protection = new ProtectionWarnings(caller, request.getKeepProtection());
+        this.harms = harms;
     }
 
     @Override
@@ -44,7 +42,7 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
         return context.records()
                 .reads()
                 .large(ReadOptions.getDefaultInstance(), view -> old(new ConfigKeyspaceReader(view)))
-                .thenCompose(old -> new Publication(context, order(old), protection).plan(revision));
+                .thenCompose(old -> new Publication(context, order(old), harms).plan(revision));
     }
 
     private ConfigEntry old(ConfigKeyspaceReader stored) {
@@ -61,10 +59,13 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
                     String.valueOf(request.getToVersion()),
                     "a plain version, because " + name + " is no longer secret; publish it with --secret first");
         }
-        warnings = old.getGray()
-                ? List.of("version " + old.getVersion() + " of " + name
-                        + " is a canary version that was never promoted, and now applies to all subscribers")
-                : List.of();
+        if (old.getGray()) {
+            harms.add(
+                    Harm.REJECTED_VERSION,
+                    List.of(
+                            "version " + old.getVersion() + " of " + name
+                                    + " is a canary version that was never promoted, and the rollback gives it to all subscribers"));
+        }
         return context.secrets().open(stored, name, old);
     }
 
@@ -90,15 +91,7 @@ public final class Rollback implements OptimisticTxnRunner.Change<ConfigPublishR
     }
 
     @Override
-    public List<String> lostProtection() {
-        return protection.planned();
-    }
-
-    @Override
     public ConfigPublishResponse response(CommandResult result) {
-        return Publication.response(context, result).toBuilder()
-                .addAllWarnings(warnings)
-                .addAllWarnings(protection.committed())
-                .build();
+        return Publication.response(context, result);
     }
 }

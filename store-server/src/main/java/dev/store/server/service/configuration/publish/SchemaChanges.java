@@ -38,7 +38,8 @@ public final class SchemaChanges {
         this.context = context;
     }
 
-    OptimisticTxnRunner.Change<ConfigSetSchemaResponse> set(Caller caller, ConfigSetSchemaRequest request) {
+    OptimisticTxnRunner.Change<ConfigSetSchemaResponse> set(
+            Caller caller, ConfigSetSchemaRequest request, HarmCheck harms) {
         EntryName target = ConfigRequests.entryOrGroup(caller.namespace(), request.getGroup(), request.getName());
         ConfigRequests.authorAndComment(request.getAuthor(), request.getComment());
         ConfigRequests.schema(request.getSchema());
@@ -46,6 +47,7 @@ public final class SchemaChanges {
                 caller,
                 target,
                 request,
+                harms,
                 context.pool().work().submit(caller, () -> JsonSchema.compile(request.getSchema())));
     }
 
@@ -53,12 +55,19 @@ public final class SchemaChanges {
         private final Caller caller;
         private final EntryName target;
         private final ConfigSetSchemaRequest request;
+        private final HarmCheck harms;
         /** Complete before a plan reads the entries. */
         private final CompletableFuture<JsonSchema> schema;
 
         private final Set<String> warnings = new ConcurrentSkipListSet<>();
 
-        Attach(Caller caller, EntryName target, ConfigSetSchemaRequest request, CompletableFuture<JsonSchema> schema) {
+        Attach(
+                Caller caller,
+                EntryName target,
+                ConfigSetSchemaRequest request,
+                HarmCheck harms,
+                CompletableFuture<JsonSchema> schema) {
+            this.harms = harms;
             this.caller = caller;
             this.target = target;
             this.request = request;
@@ -77,8 +86,13 @@ public final class SchemaChanges {
                     .build();
             return context.records().reads().compute(caller, local, view -> {
                 ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
-                List<ConfigViolation> violations =
-                        new SchemaViolations(context, caller, stored, schema.join(), warnings).of(target, Set.of());
+                harms.reset();
+                List<ConfigViolation> violations = new SchemaViolations(
+                                context, caller, stored, schema.join(), warnings, harms)
+                        .of(target, Set.of());
+                if (!request.getForce()) {
+                    harms.enforce();
+                }
                 if (request.getDryRun()) {
                     return OptimisticTxnRunner.Plan.unchanged(ConfigSetSchemaResponse.newBuilder()
                             .setHeader(context.headers().at(stored.revision()))

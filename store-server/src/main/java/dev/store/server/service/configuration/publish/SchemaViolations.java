@@ -1,5 +1,6 @@
 package dev.store.server.service.configuration.publish;
 
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
@@ -32,6 +33,7 @@ final class SchemaViolations {
     private final ConfigKeyspaceReader stored;
     private final JsonSchema schema;
     private final Set<String> warnings;
+    private final HarmCheck harms;
     private final List<ConfigViolation> violations = new ArrayList<>();
 
     /** @param warnings receives the entries that were not checked, or that Spring reads differently */
@@ -40,7 +42,9 @@ final class SchemaViolations {
             Caller caller,
             ConfigKeyspaceReader stored,
             JsonSchema schema,
-            Set<String> warnings) {
+            Set<String> warnings,
+            HarmCheck harms) {
+        this.harms = harms;
         this.context = context;
         this.caller = caller;
         this.stored = stored;
@@ -75,8 +79,13 @@ final class SchemaViolations {
             // Whether a schema accepts a secret tells something about its content.
             if (!entry.getSecret() || context.secrets().mayReveal(caller, name)) {
                 validate(name, context.secrets().reveal(caller, SET, stored, name, entry));
-            } else if (warnings.size() < MAX_VIOLATIONS) {
-                warnings.add(name + ": not checked, because it is secret and you may not reveal it");
+            } else {
+                String unchecked =
+                        name + ": not checked against the schema, because it is secret and you may not reveal it";
+                harms.add(Harm.UNCHECKED, List.of(unchecked));
+                if (warnings.size() < MAX_VIOLATIONS) {
+                    warnings.add(unchecked);
+                }
             }
         }
     }

@@ -1,6 +1,7 @@
 package dev.store.server.service.configuration.publish;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.configuration.Harm;
 import dev.store.api.internal.SecretEncoding;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ConfigDraft;
@@ -132,10 +133,10 @@ final class SecretDrafts {
     }
 
     /** The warnings about a version that changes whether its entry is secret, or is secret although nobody would expect it. */
-    List<String> warnings(Publication.Item item, @Nullable EntryState state, ConfigEntry next) {
+    List<String> warnings(Publication.Item item, @Nullable EntryState state, ConfigEntry next, HarmCheck harms) {
         EntryName name = item.name();
         if (becomesSecret(state, next)) {
-            return conversionWarnings(name, state != null && state.modRevision() != 0);
+            return conversionWarnings(name, state != null && state.modRevision() != 0, harms);
         } else if (state == null || !EntryState.isSecret(state)) {
             return List.of();
         } else if (!next.getSecret()) {
@@ -148,7 +149,7 @@ final class SecretDrafts {
                         + " an administrator can publish it with --plain");
     }
 
-    private List<String> conversionWarnings(EntryName name, boolean existed) {
+    private List<String> conversionWarnings(EntryName name, boolean existed, HarmCheck harms) {
         List<String> warnings = new ArrayList<>();
         if (existed) {
             warnings.add(
@@ -159,9 +160,13 @@ final class SecretDrafts {
             warnings.add("access control is not enforced, so every client can read secret entries");
         } else if (existed || name.group().equals(SpringCompatibilityCheck.GROUP)) {
             // A Spring application gets the entries of its group without naming them, so a new one can lock it out too.
-            LostReaders lost = LostReaders.of(context.authorizer().table(), name);
+            LostReaders lost = LostReaders.of(context.authorizer().table(), name, name);
+            String loss = name + SecretEncoding.BECOMES_SECRET + ", so " + lost.describe();
+            if (!lost.principals().isEmpty()) {
+                harms.add(Harm.LOST_READERS, List.of(loss));
+            }
             if (existed || !lost.principals().isEmpty()) {
-                warnings.add(name + SecretEncoding.BECOMES_SECRET + ", so " + lost.describe());
+                warnings.add(loss);
             }
         }
         return warnings;

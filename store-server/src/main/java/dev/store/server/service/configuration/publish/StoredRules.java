@@ -50,7 +50,8 @@ public record StoredRules(KeyspaceView view, String namespace) {
                                         : RecordKey.parts(key, 1).get(0))
                         .setPrincipal(cursor.keyRecord().modifiedBy())
                         .setSetAtMs(cursor.keyRecord().modifiedAtMs())
-                        .setWithReferences(parse(cursor.keyRecord()).getWithReferences())
+                        // This also extends the rules that were stored when placeholders were an option.
+                        .setWithReferences(!parse(cursor.keyRecord()).getWithoutImports())
                         .setWithoutImports(parse(cursor.keyRecord()).getWithoutImports())
                         .build());
             }

@@ -2,13 +2,16 @@ package dev.store.server.service.configuration.reference;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.PermissionSet;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.spring.SpringNames;
 import dev.store.server.service.configuration.reference.Resolution.Failure;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.service.configuration.secret.LostReaders;
 import dev.store.server.service.configuration.state.Reference;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -49,8 +52,10 @@ public final class ReferenceCheck {
     private final Map<EntryName, Boolean> storedGroups = new HashMap<>();
 
     private final boolean ownDrafts;
+    private final AccessTable access;
 
-    ReferenceCheck(ReferenceGraph graph, PermissionSet permissions, boolean ownDrafts) {
+    ReferenceCheck(ReferenceGraph graph, AccessTable access, PermissionSet permissions, boolean ownDrafts) {
+        this.access = access;
         this.ownDrafts = ownDrafts;
         this.graph = graph;
         this.stored = graph.stored();
@@ -59,7 +64,7 @@ public final class ReferenceCheck {
 
     /** The same check for proposed content that the caller has supplied, so that its secrets need no hiding. */
     public ReferenceCheck ofOwnDrafts() {
-        return new ReferenceCheck(graph, permissions, true);
+        return new ReferenceCheck(graph, access, permissions, true);
     }
 
     /**
@@ -128,7 +133,7 @@ public final class ReferenceCheck {
      */
     public List<BrokenReference> brokenForAnyReader(Map<EntryName, ConfigEntry> proposed) {
         Map<EntryName, BrokenReference> all = new TreeMap<>();
-        for (BrokenReference unseen : new ReferenceCheck(graph, PermissionSet.ALL, true).broken(proposed)) {
+        for (BrokenReference unseen : new ReferenceCheck(graph, access, PermissionSet.ALL, true).broken(proposed)) {
             String subject = mayRead(unseen.entry()) ? unseen.entry().toString() : UNREADABLE;
             all.put(
                     unseen.entry(),
@@ -160,24 +165,34 @@ public final class ReferenceCheck {
         return warnings;
     }
 
-    /** One warning for each existing entry that starts to use a secret, which locks out its readers without the action reveal. */
-    public List<String> newSecrets(Map<EntryName, ConfigEntry> proposed) {
-        return new TreeMap<>(proposed)
-                .entrySet().stream()
-                        .filter(next -> !next.getValue().getDeleted()
-                                && !next.getValue().getSecret()
-                                && mayRead(next.getKey()))
-                        .map(Map.Entry::getKey)
-                        .filter(name -> firstSecret(name, proposed::get).isPresent()
-                                && Optional.ofNullable(version(name, false))
-                                        .filter(old -> !old.entry().getSecret())
-                                        .isPresent()
-                                && firstSecret(name, ReferenceCheck::asStored).isEmpty())
-                        .limit(MAX_WARNINGS)
-                        .map(name -> name + " starts to use the secret "
-                                + firstSecret(name, proposed::get).orElseThrow()
-                                + ", so callers without the action reveal on it can no longer read the result")
-                        .toList();
+    /** One warning for each existing entry that starts to use a secret which some of its readers may not reveal. */
+    public List<String> lostReaders(Map<EntryName, ConfigEntry> proposed) {
+        if (access.mode() != AccessMode.ACCESS_MODE_ENFORCE) {
+            return List.of();
+        }
+        List<String> warnings = new ArrayList<>();
+        new TreeMap<>(proposed).forEach((name, next) -> {
+            if (next.getDeleted() || next.getSecret() || !mayRead(name) || warnings.size() == MAX_WARNINGS) {
+                return;
+            }
+            firstSecret(name, proposed::get)
+                    .filter(secret -> usesNoSecret(name))
+                    .ifPresent(secret -> {
+                        if (!LostReaders.of(access, name, secret).principals().isEmpty()) {
+                            warnings.add(
+                                    name + " starts to use the secret " + secret
+                                            + ", so its readers without the action reveal on that secret can no longer read the result");
+                        }
+                    });
+        });
+        return List.copyOf(warnings);
+    }
+
+    private boolean usesNoSecret(EntryName name) {
+        Content old = version(name, false);
+        return old != null
+                && !old.entry().getSecret()
+                && firstSecret(name, ReferenceCheck::asStored).isEmpty();
     }
 
     /** The nearest secret that an entry reaches through the entries that the caller may read. */
@@ -217,9 +232,15 @@ public final class ReferenceCheck {
         return written;
     }
 
-    /** The messages of {@link #broken}, {@link #unchecked} and {@link #newSecrets}, shortened for a response. */
+    /** The messages of {@link #broken}, {@link #unchecked} and {@link #lostReaders}, shortened for a response. */
     public List<String> warnings(Map<EntryName, ConfigEntry> proposed) {
-        List<BrokenReference> broken = broken(proposed);
+        return Stream.of(summary(proposed, broken(proposed)), unchecked(proposed), lostReaders(proposed))
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    /** The messages of broken references, shortened for a response. */
+    public List<String> summary(Map<EntryName, ConfigEntry> proposed, List<BrokenReference> broken) {
         List<BrokenReference> named = broken.stream()
                 .filter(one -> proposed.containsKey(one.entry()) || mayRead(one.entry()))
                 .toList();
@@ -234,8 +255,7 @@ public final class ReferenceCheck {
         if (hidden > 0) {
             warnings.add((hidden == 1 ? UNREADABLE : hidden + " entries that you may not read") + UNRESOLVED);
         }
-        warnings.addAll(unchecked(proposed));
-        warnings.addAll(newSecrets(proposed));
+
         return warnings;
     }
 

@@ -193,18 +193,14 @@ public final class ReferenceGraph {
         return users;
     }
 
-    /**
-     * The references that can be reached from some entries. Fails like {@link #references}.
-     *
-     * @param importsOnly whether to follow only the Spring imports whose group is known
-     */
-    public Set<Reference> closure(Collection<EntryName> roots, boolean importsOnly) {
+    /** The references that can be reached from some entries. Fails like {@link #references}. */
+    public Set<Reference> closure(Collection<EntryName> roots) {
         Set<Reference> reached = new HashSet<>();
         Set<EntryName> seen = new HashSet<>(roots);
         Deque<EntryName> open = new ArrayDeque<>(seen);
         while (!open.isEmpty()) {
             for (Reference reference : references(open.remove())) {
-                if ((reference.isImport() || !importsOnly) && reached.add(reference)) {
+                if (reached.add(reference)) {
                     targets(reference).filter(seen::add).forEach(open::add);
                 }
             }

@@ -231,7 +231,7 @@ final class ConfigImporter implements CopiedData.Importer {
     private static String explain(StoreException error) {
         String message = String.valueOf(error.getMessage());
         return error.code() == ErrorCode.PLACEHOLDER_UNRESOLVED
-                ? message.replaceFirst("; provide the missing values first.*", "")
+                ? message.replaceFirst("; to make the change anyway.*", "")
                         + "; publish or import the missing entry here, and a secret with --secrets"
                 : message;
     }

@@ -1,6 +1,7 @@
 package dev.store.server.service.configuration.review;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.configuration.Harm;
 import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigReview;
@@ -15,6 +16,7 @@ import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.RecordCreator;
 import dev.store.server.service.configuration.publish.Clearance;
+import dev.store.server.service.configuration.publish.HarmCheck;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Change;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
 import dev.store.server.service.configuration.publish.Publication;
@@ -42,7 +44,6 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
             Map<ByteString, Long> baseRows,
             RequestedWrite requested,
             Change<?> write,
-            List<String> broken,
             List<String> unseen) {}
 
     Approval(ReviewContext context, Caller caller, ReviewDecisionRequest decision) {
@@ -69,15 +70,16 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
         context.reviewers().requireApprovable(view, caller, request);
         RequestedWrite requested = context.contents().read(view, request);
         ReferenceWarnings references = new ReferenceWarnings(context.config(), caller, view);
-        // A step of a plan checks its references by itself.
-        List<String> broken = requested.change().hasApply() ? List.of() : references.brokenByApproval(requested);
+        List<String> unseen = references.unseenChanges(requested, request.row().modRevision());
+        new HarmCheck(requested.allow(), true)
+                .add(Harm.UNREVIEWED_REFERENCES, unseen)
+                .enforce();
         return new Attempt(
                 request,
                 request.baseRows(view),
                 requested,
-                requested.prepare(context.writes(), caller, true),
-                broken,
-                references.unseenChanges(requested, request.row().modRevision()));
+                requested.prepare(context.writes().forApproval(), caller),
+                unseen);
     }
 
     @Override
@@ -106,10 +108,12 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
         Attempt made = attempt;
         if (made != null) {
             response.addAllWarnings(
-                    made.requested().change().hasApply() ? made.write().warnings() : made.broken());
+                    made.requested().change().hasApply()
+                            ? made.write().warnings()
+                            : made.write().referenceWarnings());
             response.addAllWarnings(made.unseen());
             audit(made.requested(), result.getRevision());
-            // The write logs the protection that it has removed.
+            // The write audits the harms that it allows.
             made.write().response(ofWrite.build());
         }
         return response.setHeader(context.header(result.getRevision()))

@@ -10,8 +10,8 @@ import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.server.service.configuration.publish.ApprovalRules;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.ReferenceAudit;
-import dev.store.server.service.configuration.reference.BrokenReference;
 import dev.store.server.service.configuration.reference.ReferenceCheck;
+import dev.store.server.service.configuration.reference.ReferenceGraph;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
@@ -92,7 +92,7 @@ final class ReferenceWarnings {
         while (!open.isEmpty() && warnings.size() < MAX_LISTED) {
             Use use = open.remove();
             List<StoredHead> targets = check.references(use.entry, proposed::get).stream()
-                    .filter(reference -> rules.follows(use.root, reference) && seen.add(reference))
+                    .filter(reference -> rules.follows(use.root) && seen.add(reference))
                     .flatMap(reference -> targets(reference).stream())
                     .filter(target -> !rules.covers(target.name()))
                     .toList();
@@ -136,17 +136,34 @@ final class ReferenceWarnings {
         return target.revision() > submitted ? Optional.of("was changed after the submission") : Optional.empty();
     }
 
-    /** The entries that the write breaks if it is approved now, also through references that the approver may not see. */
-    List<String> brokenByApproval(RequestedWrite write) {
-        return context.references().check(caller, view).brokenForAnyReader(proposed(write)).stream()
-                .map(BrokenReference::message)
+    /** The references that a write adds to an entry whose rule does not follow them, if their targets need no approval. */
+    List<String> bypasses(RequestedWrite write) {
+        Map<EntryName, ConfigEntry> proposed = proposed(write);
+        ReferenceCheck check = context.references().check(caller, view);
+        ApprovalRules rules = context.approvalRules(view, caller.namespace());
+        return proposed.keySet().stream()
+                .filter(name -> rules.covers(name) && !rules.follows(name))
+                .flatMap(name -> {
+                    List<Reference> before = mayRead(name) ? check.references(name, other -> null) : List.of();
+                    boolean secret = write.isSecret(new ConfigKeyspaceReader(view), name);
+                    return check.references(name, proposed::get).stream()
+                            // Comparing would tell the caller what a stored secret contains.
+                            .filter(reference ->
+                                    !rules.covers(reference.target()) && (secret || !before.contains(reference)))
+                            .map(reference ->
+                                    ReferenceAudit.unreviewed(name.toString(), secret || !mayRead(name), reference));
+                })
                 .distinct()
                 .limit(MAX_LISTED)
                 .toList();
     }
 
+    private boolean mayRead(EntryName name) {
+        return context.authorizer().permissions(caller).allows(ConfigPermissions.readPermission(name));
+    }
+
     private static String unreviewed(ApprovalRules rules, EntryName name, boolean secret, Reference reference) {
-        return rules.follows(name, reference)
+        return rules.follows(name)
                 ? name + " starts to use " + (secret ? "an entry" : reference.target())
                         + ", which can change without approval until this request is approved"
                 : ReferenceAudit.unreviewed(name.toString(), secret, reference);
@@ -169,12 +186,19 @@ final class ReferenceWarnings {
         return proposed;
     }
 
-    /** The references from the readable entries of a group that its new rule leaves unreviewed. */
+    /** The references from the entries of a group that its new rule leaves unreviewed. */
     List<String> about(ReviewRule rule) {
         ApprovalRules rules = context.approvalRules(view, caller.namespace()).with(rule);
         ReferenceAudit audit = new ReferenceAudit(context, caller, view);
-        return context.references().graph(view).sources(caller.namespace(), rule.getGroup()).stream()
-                .flatMap(name -> audit.unreviewed(rules, name, name.toString()))
+        ReferenceGraph graph = context.references().graph(view);
+        return graph.sources(caller.namespace(), rule.getGroup()).stream()
+                .flatMap(name -> mayRead(name)
+                        ? audit.unreviewed(rules, name, name.toString())
+                        : graph.knownReferences(name).stream()
+                                .filter(reference -> !rules.covers(reference.target()))
+                                .map(reference ->
+                                        ReferenceAudit.unreviewed(ReferenceCheck.UNREADABLE, true, reference)))
+                .distinct()
                 .limit(MAX_LISTED)
                 .toList();
     }

@@ -175,6 +175,15 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
         return field == null ? "" : (String) request.getField(field);
     }
 
+    /** The harms that the write may do. */
+    List<String> allow() {
+        var field = request.getDescriptorForType().findFieldByName("allow");
+        return field == null
+                ? List.of()
+                : ((List<?>) request.getField(field))
+                        .stream().map(String.class::cast).toList();
+    }
+
     /** The new content of entries. */
     List<ConfigDraft> drafts() {
         if (change.hasApply()) {
@@ -218,7 +227,7 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
     }
 
     /** Validates the write, and prepares it on behalf of its requester or its approver. */
-    Change<?> prepare(ConfigWrites writes, Caller caller, boolean approved) {
+    Change<?> prepare(ConfigWrites writes, Caller caller) {
         return switch (change.getWriteCase()) {
             case PUBLISH -> writes.publish(caller, change.getPublish());
             case DELETE -> writes.delete(caller, change.getDelete());
@@ -229,7 +238,7 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
             case SET_SCHEMA -> writes.setSchema(caller, change.getSetSchema());
             case DELETE_SCHEMA -> writes.deleteSchema(caller, change.getDeleteSchema());
             case SET_RETENTION -> writes.setRetention(caller, change.getSetRetention());
-            case APPLY -> writes.apply(caller, change.getApply(), approved);
+            case APPLY -> writes.apply(caller, change.getApply());
             case WRITE_NOT_SET -> throw noWrite();
         };
     }

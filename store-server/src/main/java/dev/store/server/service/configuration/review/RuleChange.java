@@ -1,6 +1,7 @@
 package dev.store.server.service.configuration.review;
 
 import dev.store.api.Limits;
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
@@ -13,8 +14,8 @@ import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.v1.ApprovalRuleRecord;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.auth.Authorizer;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.RecordCommand;
+import dev.store.server.service.configuration.publish.HarmCheck;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Change;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
 import dev.store.server.service.configuration.publish.StoredRules;
@@ -28,22 +29,25 @@ import java.util.stream.Stream;
 
 /** Sets or removes one approval rule. */
 final class RuleChange implements Change<ReviewRuleResponse> {
+    private static final String WHO_CAN_COVER =
+            "only a rule that is set with the action manage on the whole namespace covers references";
+
     private final ReviewContext context;
     private final Caller caller;
     private final String group;
     private final boolean sets;
-    private final boolean withReferences;
+    private final List<String> allow;
 
     private volatile List<String> warnings = List.of();
 
-    /** Whether the rule covers references, because the request asks for it or because the rule already does. */
+    /** Whether the rule covers references, because the caller manages the namespace or because the rule already does. */
     private volatile boolean extended;
 
     RuleChange(ReviewContext context, Caller caller, ReviewRuleRequest request, boolean sets) {
         this.context = context;
         this.caller = caller;
         this.group = ConfigRequests.groupFilter(request.getGroup());
-        this.withReferences = sets && request.getWithReferences();
+        this.allow = request.getAllowList();
         this.sets = sets;
     }
 
@@ -57,39 +61,42 @@ final class RuleChange implements Change<ReviewRuleResponse> {
 
     @Override
     public CompletableFuture<Plan<ReviewRuleResponse>> plan(long revision) {
-        FeatureLevelCheck level = context.config().plans();
-        return (withReferences ? level.isReached() : CompletableFuture.completedFuture(true))
-                .thenCompose(known -> context.read(revision, view -> {
-                    if (withReferences) {
-                        level.require("approval rules that cover references");
-                    }
+        return context.config()
+                .plans()
+                .isReached()
+                .thenCompose(reached -> context.read(revision, view -> {
                     StoredRules rules = new StoredRules(view, caller.namespace());
-                    return sets ? set(rules) : remove(rules);
+                    return sets ? set(rules, reached) : remove(rules);
                 }));
     }
 
-    private Plan<ReviewRuleResponse> set(StoredRules rules) {
+    /** @param flagKnown whether all members know the flag with which version 0.4.0 follows placeholders */
+    private Plan<ReviewRuleResponse> set(StoredRules rules, boolean flagKnown) {
         List<ReviewRule> all = rules.all();
         Optional<ReviewRule> existing =
                 all.stream().filter(rule -> rule.getGroup().equals(group)).findFirst();
         // Narrowing a rule is a removal, which needs another permission.
-        extended =
-                withReferences || existing.filter(ReviewRule::getWithReferences).isPresent();
-        boolean withoutImports = !managesNamespace()
-                && existing.map(ReviewRule::getWithoutImports).orElse(true);
+        extended = managesNamespace()
+                || existing.filter(ReviewRule::getWithReferences).isPresent();
         ReviewRule next = ReviewRule.newBuilder()
                 .setGroup(group)
                 .setWithReferences(extended)
-                .setWithoutImports(withoutImports)
                 .build();
-        warnings = Stream.concat(
-                        modeWarning(context.config().authorizer()).stream(),
-                        new ReferenceWarnings(context.config(), caller, rules.view()).about(next).stream())
+        List<String> unreviewed = new ReferenceWarnings(context.config(), caller, rules.view()).about(next);
+        if (!extended) {
+            new HarmCheck(allow, false)
+                    .add(
+                            Harm.UNREVIEWED_REFERENCES,
+                            unreviewed.isEmpty()
+                                    ? unreviewed
+                                    : Stream.concat(unreviewed.stream(), Stream.of(WHO_CAN_COVER))
+                                            .toList())
+                    .enforce();
+        }
+        warnings = Stream.concat(modeWarning(context.config().authorizer()).stream(), unreviewed.stream())
                 .toList();
         long revision = rules.view().revision();
-        if (existing.isPresent()
-                && existing.get().getWithReferences() == extended
-                && existing.get().getWithoutImports() == withoutImports) {
+        if (existing.isPresent() && existing.get().getWithReferences() == extended) {
             return Plan.unchanged(response(revision));
         }
         int count = all.size() + (existing.isPresent() ? 0 : 1);
@@ -101,8 +108,8 @@ final class RuleChange implements Change<ReviewRuleResponse> {
                 .put(
                         StoredRules.key(group),
                         ApprovalRuleRecord.newBuilder()
-                                .setWithReferences(extended)
-                                .setWithoutImports(withoutImports)
+                                .setWithReferences(extended && flagKnown)
+                                .setWithoutImports(!extended)
                                 .build()));
     }
 
@@ -113,8 +120,7 @@ final class RuleChange implements Change<ReviewRuleResponse> {
     }
 
     private boolean managesNamespace() {
-        return withReferences
-                || context.config().authorizer().permissions(caller).allows(onNamespace(caller));
+        return context.config().authorizer().permissions(caller).allows(onNamespace(caller));
     }
 
     private Plan<ReviewRuleResponse> remove(StoredRules rules) {

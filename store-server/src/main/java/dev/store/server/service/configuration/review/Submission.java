@@ -1,6 +1,7 @@
 package dev.store.server.service.configuration.review;
 
 import dev.store.api.Limits;
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ChangeRequest;
@@ -14,6 +15,7 @@ import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.VersionFloors;
+import dev.store.server.service.configuration.publish.HarmCheck;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Change;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
 import dev.store.server.service.configuration.request.EntryName;
@@ -49,7 +51,7 @@ final class Submission implements Change<ReviewSubmitResponse> {
         this.context = context;
         this.caller = caller;
         this.write = write;
-        this.trial = write.prepare(context.writes(), caller, false);
+        this.trial = write.prepare(context.writes(), caller);
         Reviewers.requireAuthenticated(caller, "submit");
     }
 
@@ -111,12 +113,16 @@ final class Submission implements Change<ReviewSubmitResponse> {
                     .getRequestBuilder()
                     .addTargets(listed.toBuilder().setBaseVersion(baseVersion(view, kind, target)));
         }
-        record.addAllWarnings(trial.lostProtection())
+        record.addAllWarnings(trial.allowedHarms())
                 // Other warnings may quote content that the readers of the request must not see.
                 .addAllWarnings(trial.warnings().stream()
                         .filter(Secrets::isAboutSecrecy)
                         .toList());
-        references = new ReferenceWarnings(context.config(), caller, view).about(write, view.revision());
+        ReferenceWarnings warnings = new ReferenceWarnings(context.config(), caller, view);
+        new HarmCheck(write.allow(), false)
+                .add(Harm.UNREVIEWED_REFERENCES, warnings.bypasses(write))
+                .enforce();
+        references = warnings.about(write, view.revision());
         List<StoredRequest> closed = all.stream().filter(old -> !old.isOpen()).toList();
         closed.subList(0, Math.max(0, closed.size() - Limits.CLOSED_CHANGE_REQUESTS))
                 .forEach(old -> command.delete(StoredRequest.key(old.id())));

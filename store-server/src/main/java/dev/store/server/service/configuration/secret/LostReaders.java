@@ -18,23 +18,29 @@ import java.util.stream.Stream;
 public record LostReaders(List<String> roles, List<String> principals) {
     private static final int NAMED = 10;
 
-    public static LostReaders of(AccessTable table, EntryName name) {
+    /**
+     * Finds the readers of an entry.
+     *
+     * @param secret the entry itself, or the secret that it uses
+     */
+    public static LostReaders of(AccessTable table, EntryName name, EntryName secret) {
         return new LostReaders(
                 Stream.concat(table.roles().keySet().stream(), BuiltInRoles.all().keySet().stream())
-                        .filter(role -> loses(table.permissions(AccessTable.PROVIDER_PREFIX, List.of(role)), name))
+                        .filter(role ->
+                                loses(table.permissions(AccessTable.PROVIDER_PREFIX, List.of(role)), name, secret))
                         .limit(NAMED + 1)
                         .toList(),
                 Stream.concat(
                                 table.users().keySet().stream(),
                                 table.tokens().keySet().stream().map(token -> AccessTable.TOKEN_PREFIX + token))
-                        .filter(principal -> loses(table.permissions(principal), name))
+                        .filter(principal -> loses(table.permissions(principal), name, secret))
                         .limit(NAMED + 1)
                         .toList());
     }
 
-    private static boolean loses(PermissionSet permissions, EntryName name) {
+    private static boolean loses(PermissionSet permissions, EntryName name, EntryName secret) {
         return permissions.allows(ConfigPermissions.readPermission(name))
-                && !permissions.allows(Secrets.permission(name));
+                && !permissions.allows(Secrets.permission(secret));
     }
 
     /** Describes the loss, as the end of a sentence about the entry. */

@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigReview;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.ConfigLabel;
 import dev.store.raft.v1.ConfigVersionRecord;
@@ -12,6 +13,7 @@ import dev.store.server.core.records.RecordCreator;
 import dev.store.server.service.configuration.request.EntryName;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -106,6 +108,12 @@ public record EntryVersion(ConfigEntry entry, boolean cached) {
                     .setAtMs(row.modifiedAtMs());
         }
         return new EntryVersion(entry.build(), true);
+    }
+
+    /** Whether a canary version was approved, at the start of its release or with a later step. */
+    public static boolean isApproved(ConfigReview review, List<ConfigCanaryStep> steps) {
+        return review.getRequestId() != 0
+                || steps.stream().anyMatch(step -> step.getReview().getRequestId() != 0);
     }
 
     /** The record of a version after a step of its canary release. It names the original publisher, since another caller writes the row. */

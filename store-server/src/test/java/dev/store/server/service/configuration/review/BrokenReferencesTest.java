@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.configuration.Harm;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEndGrayRequest;
@@ -37,6 +38,7 @@ class BrokenReferencesTest extends ReferringNode {
         return config("root")
                 .startGray(ConfigStartGrayRequest.newBuilder()
                         .setNamespace(namespace)
+                        .addAllAllow(Harm.ids())
                         .setDraft(draft)
                         .setRule(HALF)
                         .build())
@@ -53,8 +55,10 @@ class BrokenReferencesTest extends ReferringNode {
                         yaml("web/app", "t: \"${pay/app:t}\""),
                         yaml("web/other", "p: \"${vault/db:password}\"")))
                 .isEmpty();
-        ConfigRollbackRequest.Builder rollback =
-                ConfigRollbackRequest.newBuilder().setNamespace(namespace).setKey(key(DB));
+        ConfigRollbackRequest.Builder rollback = ConfigRollbackRequest.newBuilder()
+                .setNamespace(namespace)
+                .addAllAllow(Harm.ids())
+                .setKey(key(DB));
 
         assertThat(subjects(config("carol")
                         .publish(drafts(yaml(DB, "password: c")).toBuilder()
@@ -102,6 +106,7 @@ class BrokenReferencesTest extends ReferringNode {
         assertThat(subjects(config("root")
                         .promoteGray(ConfigEndGrayRequest.newBuilder()
                                 .setNamespace(namespace)
+                                .addAllAllow(Harm.ids())
                                 .setKey(key(DB))
                                 .build())
                         .getWarningsList()))
@@ -245,6 +250,7 @@ class BrokenReferencesTest extends ReferringNode {
         assertThat(config("erin")
                         .rollback(ConfigRollbackRequest.newBuilder()
                                 .setNamespace(namespace)
+                                .addAllAllow(Harm.ids())
                                 .setKey(key("pay/app"))
                                 .setToVersion(1)
                                 .build())
@@ -345,6 +351,7 @@ class BrokenReferencesTest extends ReferringNode {
         assertThat(subjects(config("root")
                         .abortGray(ConfigEndGrayRequest.newBuilder()
                                 .setNamespace(namespace)
+                                .addAllAllow(Harm.ids())
                                 .setKey(key(DB))
                                 .build())
                         .getWarningsList()))

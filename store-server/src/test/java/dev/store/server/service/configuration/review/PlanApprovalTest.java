@@ -97,7 +97,9 @@ class PlanApprovalTest extends OneReviewNode {
                 pruning(namespace, source(Map.of("vault/db", "a: 1", "other/app", "x: ${vault/db:a}"))));
         Function<String, Planned> plan = content -> PlanCalls.plan(
                 config("dave"),
-                pruning(namespace, source(Map.of("other/app", content))).setPrune(false));
+                pruning(namespace, source(Map.of("other/app", content)))
+                        .setPrune(false)
+                        .addAllow("unchecked"));
         Planned missing = plan.apply("x: ${vault/db:b}");
 
         assertThat(plan.apply("y: ${vault/db:a}").summary().getWarningsList()).isEmpty();
@@ -106,16 +108,21 @@ class PlanApprovalTest extends OneReviewNode {
                 .asString()
                 .contains("other/app", "was not checked");
         long step = submit(
-                "dave", ReviewChange.newBuilder().setApply(missing.steps().get(0)));
+                "dave",
+                ReviewChange.newBuilder()
+                        .setApply(missing.steps().get(0).toBuilder().addAllow("unchecked")));
         assertThat(refused(
                         ErrorCode.PLACEHOLDER_UNRESOLVED, () -> review("erin").approve(decision(step))))
                 .hasMessageContaining("other/app")
                 .hasMessageNotContaining("vault");
-        long single = request("dave", "other/app", "${vault/db:b}");
-        assertThat(review("erin").approve(decision(single)).getWarningsList())
-                .singleElement()
-                .asString()
-                .startsWith("other/app cannot be resolved");
+        long single = submit(
+                "dave",
+                ReviewChange.newBuilder()
+                        .setPublish(publication("other/app", "${vault/db:b}").addAllow("unchecked")));
+        assertThat(refused(
+                        ErrorCode.PLACEHOLDER_UNRESOLVED, () -> review("erin").approve(decision(single))))
+                .hasMessageContaining("other/app cannot be resolved")
+                .hasMessageNotContaining("vault");
     }
 
     @Test

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReferenceRacesTest {
     private static ConfigPublishRequest overriding(String entry, String content) {
         return release(text(entry, content)).toBuilder()
+                .addAllow("broken-references")
                 .setOverrideReason("test")
                 .build();
     }

@@ -4,6 +4,7 @@ import static dev.store.server.testing.ConfigMessages.key;
 import static dev.store.server.testing.ConfigMessages.release;
 import static dev.store.server.testing.ConfigMessages.typed;
 
+import dev.store.api.configuration.Harm;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeletion;
 import dev.store.api.v1.ConfigDraft;
@@ -24,8 +25,12 @@ abstract class ReferringNode extends OneReviewNode {
         return typed(entry, ConfigType.CONFIG_TYPE_YAML, content);
     }
 
+    /** It allows every harm, so that its response describes them. */
     ConfigPublishRequest drafts(ConfigDraft.Builder... drafts) {
-        return release(drafts).toBuilder().setNamespace(namespace).build();
+        return release(drafts).toBuilder()
+                .setNamespace(namespace)
+                .addAllAllow(Harm.ids())
+                .build();
     }
 
     /** Returns the warnings. */
@@ -36,6 +41,7 @@ abstract class ReferringNode extends OneReviewNode {
     ConfigDeleteRequest deletion(String entry) {
         return ConfigDeleteRequest.newBuilder()
                 .setNamespace(namespace)
+                .addAllAllow(Harm.ids())
                 .addDeletions(ConfigDeletion.newBuilder().setKey(key(entry)))
                 .build();
     }

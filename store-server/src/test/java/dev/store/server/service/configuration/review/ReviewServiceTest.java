@@ -382,14 +382,14 @@ class ReviewServiceTest extends OneReviewNode {
     void aPlaceholderIntoAGroupWithoutARuleIsPointedOut() {
         config("alice").publish(publication("pay/old", "${shared/db:host}").build());
 
-        assertThat(require("pay").getWarningsList()).singleElement().asString().contains("pay/old", "group shared");
+        require("pay");
         require("vault");
         long id = request("alice", ENTRY, "${pay/old} ${vault/key} $${escaped/x} ${HOME} $$${open/x}");
 
         assertThat(show("bob", id).getWarningsList())
                 .satisfiesExactly(
                         broken -> assertThat(broken).startsWith(ENTRY + " cannot be resolved"),
-                        unreviewed -> assertThat(unreviewed).contains(ENTRY, "group open"));
+                        unreviewed -> assertThat(unreviewed).contains(ENTRY, "starts to use open/x"));
     }
 
     @Test

@@ -11,17 +11,11 @@ import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.ReviewChange;
 import dev.store.api.v1.ReviewListRulesRequest;
 import dev.store.api.v1.ReviewRule;
-import dev.store.api.v1.ReviewRuleResponse;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Tests that labels, imports and placeholders do not lead around an approval rule. */
 class ReviewedReferencesTest extends ReferringNode {
-    private ReviewRuleResponse requireWithReferences(String group) {
-        return review("alice")
-                .setRule(rule(group).toBuilder().setWithReferences(true).build());
-    }
-
     private void assertCovered(String... entries) {
         for (String entry : entries) {
             assertThat(references("carol", entry).getNeedsApproval()).as(entry).isTrue();
@@ -76,22 +70,20 @@ class ReviewedReferencesTest extends ReferringNode {
                 "team/any.yml",
                 "by/eu.yml",
                 "shared/extra.yml",
-                "shared/extra-prod.yml");
+                "shared/extra-prod.yml",
+                "hosts/db");
         refused(ErrorCode.APPROVAL_REQUIRED, () -> config("carol").delete(deletion("shared/a.yml")));
-        assertFree("shared/other.yml", "hosts/db");
+        assertFree("shared/other.yml");
     }
 
     @Test
-    void aRuleWithReferencesCoversTargetsTransitivelyAndWhileTheyAreMissing() {
+    void aRuleCoversTargetsTransitivelyAndWhileTheyAreMissing() {
         publish(
                 "root",
                 yaml("pay/app", "a: ${shared/a:x}\nb: ${later/b:x}\nc: $${escaped/c}"),
                 yaml("pay/secret", "a: ${vault/inner:x}").setSecret(true),
                 yaml("shared/a", "x: ${deep/d:x}"));
-        assertThat(require("pay").getWarningsList()).hasSize(3).noneMatch(warning -> warning.contains("vault"));
-        assertThat(own(report("root").getUnreviewedList())).hasSize(3);
-
-        assertThat(requireWithReferences("pay").getWarningsList()).isEmpty();
+        assertThat(require("pay").getWarningsList()).isEmpty();
 
         assertThat(own(report("root").getUnreviewedList())).isEmpty();
         assertCovered("shared/a", "later/b", "deep/d", "vault/inner");
@@ -105,7 +97,7 @@ class ReviewedReferencesTest extends ReferringNode {
                 yaml("pay/app", "a: ${shared/old:limit}"),
                 yaml("shared/old", "limit: 1"),
                 yaml("shared/new", "limit: 1"));
-        requireWithReferences("pay");
+        require("pay");
         long id = submit(
                 "alice", ReviewChange.newBuilder().setPublish(drafts(yaml("pay/app", "a: ${shared/new:limit}"))));
         assertThat(show("bob", id).getWarningsList()).singleElement().asString().contains("starts to use shared/new");
@@ -121,17 +113,9 @@ class ReviewedReferencesTest extends ReferringNode {
     }
 
     @Test
-    void anImportFromAComputedGroupIsListedOrCoversTheNamespace() {
+    void anImportFromAComputedGroupCoversTheNamespace() {
         publish("carol", yaml("spring/shop.yml", "spring.config.import: \"store:${team}/a.yml\""));
         require("spring");
-        assertThat(own(report("root").getUnreviewedList()))
-                .singleElement()
-                .asString()
-                .contains("depends on a placeholder");
-        assertFree("some/a.yml");
-
-        requireWithReferences("spring");
-
         assertCovered("any/a.yml");
         assertThat(own(report("root").getUnreviewedList())).isEmpty();
     }
@@ -150,7 +134,8 @@ class ReviewedReferencesTest extends ReferringNode {
         require("spring");
         assertCovered("o/a.yml", "o/b.yml", "o/c.yml", "o/d.yml");
 
-        publish("carol", text("parts/whole", "spring.config.import: optional:store:o/e.yml"));
+        review("bob")
+                .approve(decision(request("alice", "parts/whole", "spring.config.import: optional:store:o/e.yml")));
         assertCovered("o/e.yml");
         assertFree("o/c.yml");
     }
@@ -165,7 +150,13 @@ class ReviewedReferencesTest extends ReferringNode {
                 ErrorCode.PERMISSION_DENIED,
                 () -> review("erin")
                         .setRule(rule("pay").toBuilder().setWithReferences(true).build()));
-        assertThat(review("erin").setRule(rule("pay")).getWarningsList())
+        assertThat(refused(ErrorCode.UNSAFE_CHANGE, () -> review("erin").setRule(rule("pay"))))
+                .hasMessageContaining("pay/app imports from group web");
+        assertThat(review("erin")
+                        .setRule(rule("pay").toBuilder()
+                                .addAllow("unreviewed-references")
+                                .build())
+                        .getWarningsList())
                 .singleElement()
                 .asString()
                 .contains("pay/app imports from group web");
@@ -177,10 +168,23 @@ class ReviewedReferencesTest extends ReferringNode {
     }
 
     @Test
-    void settingARuleAgainDoesNotNarrowIt() {
-        requireWithReferences("pay");
+    void aRuleThatCannotFollowReferencesRefusesARequestThatAddsOne() {
+        access.role("manager", grant("pay/", AccessAction.ACCESS_ACTION_MANAGE)).token("frank", "manager");
+        publish("carol", yaml("shared/bank", "account: ours"));
+        review("frank").setRule(rule("pay"));
 
-        assertThat(require("pay").getWithReferences()).isTrue();
+        assertThat(refused(ErrorCode.UNSAFE_CHANGE, () -> request("alice", ENTRY, "${shared/bank:account}")))
+                .hasMessageEndingWith("--allow unreviewed-references");
+        require("shared");
+        assertThat(request("alice", ENTRY, "${shared/bank:account}")).isPositive();
+    }
+
+    @Test
+    void settingARuleAgainDoesNotNarrowIt() {
+        access.role("manager", grant("pay/", AccessAction.ACCESS_ACTION_MANAGE)).token("frank", "manager");
+        require("pay");
+
+        assertThat(review("frank").setRule(rule("pay")).getWithReferences()).isTrue();
 
         List<ReviewRule> rules = review("alice")
                 .listRules(ReviewListRulesRequest.newBuilder()
@@ -205,7 +209,13 @@ class ReviewedReferencesTest extends ReferringNode {
         require("spring");
 
         assertCovered("o/a.yml", "o/b.yml", "o/c.yml", "o/d.yml", "o/e.yml");
-        assertFree("o/f.yml");
+        // An import that a placeholder can complete covers every entry, so check that the spelled targets are known
+        // too.
+        for (String name : List.of("a", "b", "c", "d", "e")) {
+            assertThat(references("root", "spring/" + name + (name.equals("a") ? ".properties" : ".yml"))
+                            .getUsesList())
+                    .anyMatch(use -> use.getGroup().equals("o") && use.getName().equals(name + ".yml"));
+        }
     }
 
     @Test
@@ -216,7 +226,7 @@ class ReviewedReferencesTest extends ReferringNode {
                 yaml("v/deep", "a: 1"),
                 yaml("v/b", "b: 1"),
                 yaml("v/c", "c: 1"));
-        requireWithReferences("pay");
+        require("pay");
         config("carol")
                 .startGray(ConfigStartGrayRequest.newBuilder()
                         .setNamespace(namespace)
@@ -226,7 +236,14 @@ class ReviewedReferencesTest extends ReferringNode {
         long id = submit(
                 "alice",
                 ReviewChange.newBuilder().setPublish(drafts(yaml("pay/app", "x: ${v/a:a} ${v/b:b} ${v/c:c}"))));
+        long strict = submit(
+                "alice",
+                ReviewChange.newBuilder()
+                        .setPublish(drafts(yaml("pay/other", "x: ${v/b:b}")).toBuilder()
+                                .clearAllow()));
         publish("carol", yaml("v/b", "b: 999"));
+        assertThat(refused(ErrorCode.UNSAFE_CHANGE, () -> review("bob").approve(decision(strict))))
+                .hasMessageContaining("was changed after the submission");
         List<String> expected = List.of(
                 "pay/app starts to use v/b, which was changed after the submission without approval",
                 "pay/app starts to use v/deep, which has a canary release that was started without approval");

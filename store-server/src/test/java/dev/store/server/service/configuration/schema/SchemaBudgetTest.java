@@ -87,7 +87,8 @@ class SchemaBudgetTest {
         JsonNode content = tree("[" + join(1_000, _ -> "1") + "]");
         schema.check(entry, content);
 
-        assertThat(WorkBudget.attempt(10_000, () -> catchThrowable(() -> schema.check(entry, content)))).isEmpty();
+        assertThat(WorkBudget.attempt(10_000, () -> catchThrowable(() -> schema.check(entry, content))))
+                .isEmpty();
 
         refused(ErrorCode.TOO_LARGE, () -> schema.check(entry, content));
         schema.check(entry, content);

@@ -118,6 +118,8 @@ final class Mesh implements AutoCloseable {
     void publish(String service, String yaml) {
         var _ = ConfigGrpc.newBlockingStub(channel)
                 .publish(ConfigPublishRequest.newBuilder()
+                        .addAllow("lost-protection")
+                        .addAllow("empty-content")
                         .setNamespace(namespace)
                         .addDrafts(ConfigDraft.newBuilder()
                                 .setKey(ConfigKey.newBuilder()

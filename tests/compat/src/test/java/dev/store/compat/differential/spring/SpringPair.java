@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.client.StoreClient;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.Draft;
+import dev.store.api.configuration.Harm;
 import dev.store.api.configuration.Release;
 import dev.store.harness.Cluster;
 import dev.store.harness.PeerProcess;
@@ -83,7 +84,10 @@ final class SpringPair implements AutoCloseable {
                     drafts.add(Draft.of(group + "/" + name, content).as(format(name)));
                 }
             });
-            client.config().publish(Release.of(drafts.toArray(Draft[]::new))).join();
+            client.config()
+                    .allowing(Harm.BROKEN_REFERENCES, Harm.EMPTY_CONTENT)
+                    .publish(Release.of(drafts.toArray(Draft[]::new)))
+                    .join();
         }
         git(commits.toString(), "-C", git.toString(), "fast-import", "--quiet");
     }

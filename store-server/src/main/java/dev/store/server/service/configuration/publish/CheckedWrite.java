@@ -1,11 +1,9 @@
 package dev.store.server.service.configuration.publish;
 
 import com.google.protobuf.Message;
-import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.ConfigCanaryStep.Action;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigEntry;
-import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TxnOp;
 import dev.store.raft.Caller;
@@ -13,65 +11,85 @@ import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.ConfigVersionRecord;
 import dev.store.server.core.records.RecordCommand;
+import dev.store.server.core.spring.SpringNames;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Change;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner.Plan;
 import dev.store.server.service.configuration.reference.ReferenceCheck;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
 import dev.store.server.service.configuration.state.ReferenceIndex;
-import io.grpc.Context;
-import io.grpc.Deadline;
+import io.grpc.MethodDescriptor;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 
 /**
- * Adds the entries that a write breaks to the field {@code warnings} of its response. It looks at the versions that the planned
- * transaction writes. The check runs beside the write, on a view from before it, so subscribers do not wait for it.
+ * Refuses a write of entries that does a harm which its request does not allow, and audits one that allows a harm. The write reports most
+ * harms itself. This class adds those to references, from the versions that the planned transaction writes.
  */
-public final class BreakageWarnings<T extends Message> implements Change<T> {
-    private static final String UNCHECKED = "the references of the change were not checked: ";
-
+final class CheckedWrite<T extends Message> implements Change<T> {
     private final ConfigContext context;
     private final Caller caller;
+    private final MethodDescriptor<?, T> method;
+    private final Message request;
+    private final HarmCheck harms;
     private final Change<T> write;
 
-    private final @Nullable Deadline deadline = Context.current().getDeadline();
+    /** The warnings about the references of the latest attempt, which is the one that takes effect. */
+    private volatile List<String> references = List.of();
 
-    /** The check of the latest attempt, which is the one that takes effect. */
-    private volatile CompletableFuture<List<String>> warnings = CompletableFuture.completedFuture(List.of());
-
-    public BreakageWarnings(ConfigContext context, Caller caller, Change<T> write) {
+    CheckedWrite(
+            ConfigContext context,
+            Caller caller,
+            MethodDescriptor<?, T> method,
+            Message request,
+            HarmCheck harms,
+            Change<T> write) {
         this.context = context;
         this.caller = caller;
+        this.method = method;
+        this.request = request;
+        this.harms = harms;
         this.write = write;
+    }
+
+    /** Whether an entry is new, so that it may precede the targets of its references. Spring clients get their group's entries unasked. */
+    static boolean hasNoReaders(ConfigContext context, EntryName name) {
+        return context.view().entry(name) == null
+                && !name.group().equals(SpringNames.DEFAULT_GROUP)
+                && !SpringNames.DEFAULT_LABELS.contains(name.group());
     }
 
     @Override
     public CompletableFuture<Plan<T>> plan(long revision) {
+        harms.reset();
+        references = List.of();
         return write.plan(revision).thenCompose(plan -> {
             RecordCommand command = plan.command();
-            Map<EntryName, ConfigVersionRecord> versions = command == null ? Map.of() : released(command);
-            if (versions.values().stream().noneMatch(BreakageWarnings::mayRefer)
-                    && !context.view().references().mayHaveUsers(caller.namespace(), versions.keySet())) {
-                warnings = CompletableFuture.completedFuture(List.of());
-                return CompletableFuture.completedFuture(plan);
-            }
-            ReadOptions local = ReadOptions.newBuilder()
-                    .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-                    .setAtLeastRevision(revision)
-                    .build();
-            return context.records().reads().open(local).thenApply(view -> {
-                warnings = context.pool()
-                        .work()
-                        .submit(caller, () -> check(versions, view))
-                        .whenComplete((found, failure) -> view.close());
-                return plan;
-            });
+            return command == null
+                    ? CompletableFuture.completedFuture(plan)
+                    : checkReferences(released(command)).thenApply(warnings -> {
+                        references = warnings;
+                        harms.enforce();
+                        return plan;
+                    });
         });
+    }
+
+    /** The usual publication has no references and no users, and needs no read. A deletion does not trust a lagging index. */
+    private CompletableFuture<List<String>> checkReferences(Map<EntryName, ConfigVersionRecord> versions) {
+        if (versions.values().stream()
+                        .noneMatch(
+                                version -> mayRefer(version) || version.getCause() == ConfigCause.CONFIG_CAUSE_DELETE)
+                && !context.view().references().mayHaveUsers(caller.namespace(), versions.keySet())) {
+            return CompletableFuture.completedFuture(List.of());
+        }
+        return context.records()
+                .reads()
+                .compute(caller, ReadOptions.getDefaultInstance(), view -> check(versions, view));
     }
 
     /** The versions that a command gives to subscribers which did not get them before, and the canary versions that it aborts. */
@@ -99,7 +117,7 @@ public final class BreakageWarnings<T extends Message> implements Change<T> {
         boolean own = versions.values().stream()
                 .allMatch(version -> version.getCause() == ConfigCause.CONFIG_CAUSE_PUBLISH
                         && !endsWith(version, Action.ACTION_ABORTED));
-        return (own ? check.ofOwnDrafts() : check).warnings(proposed);
+        return harms.addReferences(own ? check.ofOwnDrafts() : check, proposed, name -> hasNoReaders(context, name));
     }
 
     private static boolean endsWith(ConfigVersionRecord version, Action action) {
@@ -132,26 +150,28 @@ public final class BreakageWarnings<T extends Message> implements Change<T> {
     }
 
     @Override
-    public T response(CommandResult result) {
-        return write.response(result);
+    public Set<String> warnings() {
+        return write.warnings();
     }
 
-    /** Completes a response. A slow check must not make a write that has succeeded time out. */
+    @Override
+    public List<String> allowedHarms() {
+        return harms.warnings();
+    }
+
+    @Override
+    public List<String> referenceWarnings() {
+        return references;
+    }
+
+    @Override
     @SuppressWarnings("unchecked") // A message's builder builds the same type.
-    public CompletableFuture<T> addTo(T response) {
-        CompletableFuture<List<String>> found = warnings.exceptionally(failure -> List.of(
-                UNCHECKED + GrpcErrors.fromGrpc(GrpcErrors.unwrap(failure)).getMessage()));
-        if (deadline != null) {
-            found = found.completeOnTimeout(
-                    List.of(UNCHECKED + "it took too long; run \"store doctor\""),
-                    deadline.timeRemaining(TimeUnit.MILLISECONDS) / 2,
-                    TimeUnit.MILLISECONDS);
-        }
-        return found.thenApply(texts -> {
-            Message.Builder result = response.toBuilder();
-            texts.forEach(text ->
-                    result.addRepeatedField(result.getDescriptorForType().findFieldByName("warnings"), text));
-            return (T) result.build();
-        });
+    public T response(CommandResult result) {
+        harms.committed(context, caller, method, request, result.getRevision());
+        Message.Builder response = write.response(result).toBuilder();
+        Stream.concat(harms.warnings().stream(), references.stream())
+                .forEach(text -> response.addRepeatedField(
+                        response.getDescriptorForType().findFieldByName("warnings"), text));
+        return (T) response.build();
     }
 }
