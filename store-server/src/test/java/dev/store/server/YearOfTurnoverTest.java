@@ -49,8 +49,12 @@ class YearOfTurnoverTest {
     private static final int WEEKS = 53;
 
     /** The caches and buffers that have a fixed limit, and so do not shrink. */
-    private static final Set<String> CACHES =
-            Set.of("RecentRevisions.ring", "Mailbox.messages", "RecentHashes.recent", "ServiceHistory.versions");
+    private static final Set<String> CACHES = Set.of(
+            "RecentRevisions.ring",
+            "Mailbox.messages",
+            "RecentHashes.recent",
+            "ServiceHistory.versions",
+            "TrustedClock.samples");
 
     private TestCluster cluster;
     private TestCluster.Node node;

@@ -78,8 +78,11 @@ class ExportDirectoryTest {
                                 .setHeader(HEADER)
                                 .addAllEntries(List.of(entries))
                                 .build()))) {
-            return CommandRun.against(member.endpoint())
-                    .run("config", "export", directory.resolve(into).toString(), "--overwrite", "--group", group);
+            CommandRun command = CommandRun.against(member.endpoint());
+            String target = directory.resolve(into).toString();
+            return group.isEmpty()
+                    ? command.run("config", "export", target, "--overwrite")
+                    : command.run("config", "export", target, "--overwrite", "--group", group);
         }
     }
 

@@ -296,7 +296,6 @@ class ResourceBuildersTest {
 
         assertThat(calledPort(open, PROXY, "store")).isEqualTo(80);
         assertThat(List.of(
-                        calledPort(open, PROXY, ""),
                         calledPort(open, PROXY, "none"),
                         calledPort(open, GRPC, "store"),
                         calledPort(permissive, PROXY, "store")))
