@@ -15,11 +15,14 @@ import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.LoginRequest;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.RegisterRequest;
-import dev.store.server.compat.consul.ConsulClient;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +44,7 @@ class DnsPortTest {
     Path directory;
 
     @Test
-    void registeredServicesResolveOnlyWithReadPermission() throws IOException {
+    void registeredServicesResolveOnlyWithReadPermission() throws Exception {
         int port = TestCluster.freePort();
         try (TestCluster cluster = TestCluster.start(directory, 1, Map.of("dns.listen", "127.0.0.1:" + port))) {
             TestCluster.Node node = cluster.node(0);
@@ -70,7 +73,7 @@ class DnsPortTest {
     }
 
     private static void assertTheGrantOpensOnlyDns(TestAccessControl permissions, TestCluster.Node node, int port)
-            throws IOException {
+            throws Exception {
         var access = AccessGrpc.newBlockingStub(permissions.as("root"));
         var _ = access.deleteUser(
                 DeleteUserRequest.newBuilder().setName("anonymous").build());
@@ -87,11 +90,19 @@ class DnsPortTest {
                 .getToken();
 
         assertThat(query(port, false).getSection(Section.ANSWER)).hasSize(1);
-        ConsulClient consul = new ConsulClient(node.server().clientPort());
-        assertThat(consul.get("catalog/service/web").body()).doesNotContain("10.0.0.1");
-        assertThat(consul.get("catalog/service/web?token=" + token).body()).contains("only for DNS");
+        assertThat(consulCatalog(node, "")).doesNotContain("10.0.0.1");
+        assertThat(consulCatalog(node, "?token=" + token)).contains("only for DNS");
         var _ = access.deleteUser(
                 DeleteUserRequest.newBuilder().setName(Authorizer.DNS_USER).build());
+    }
+
+    private static String consulCatalog(TestCluster.Node node, String query) throws IOException, InterruptedException {
+        URI uri = URI.create("http://" + node.clientEndpoint() + "/v1/catalog/service/web" + query);
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return http.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+                    .body();
+        }
     }
 
     /** The service {@code web} exists and is not readable. */

@@ -111,13 +111,12 @@ class RandomReleasesIT {
     }
 
     private InProcessCommand as(String token) {
-        return new InProcessCommand(
-                home,
-                Map.of(
-                        "STORE_ENDPOINTS", cluster.endpoints(),
-                        "STORE_TIMEOUT", "60s",
-                        "HOME", home.toString(),
-                        "STORE_TOKEN", tokens.getOrDefault(token, "")));
+        Map<String, String> environment = new HashMap<>(
+                Map.of("STORE_ENDPOINTS", cluster.endpoints(), "STORE_TIMEOUT", "60s", "HOME", home.toString()));
+        if (tokens.containsKey(token)) {
+            environment.put("STORE_TOKEN", tokens.get(token));
+        }
+        return new InProcessCommand(home, environment);
     }
 
     private StoreClient connect(String token) {
