@@ -54,9 +54,10 @@ function store(namespace) {
             (await call("discovery/resolve", { namespace, service: "shop", every: true })).instances.map(
                 (state) => state.instance,
             ),
-        publish: (content, to = key) =>
+        publish: (content, to = key, allow = []) =>
             call("config/publish", {
                 namespace,
+                allow,
                 drafts: [{ key: to, type: "CONFIG_TYPE_YAML", content: base64(content) }],
             }),
         content: async (of = key) => text((await call("config/get", { namespace, key: of })).entry.content),
@@ -199,7 +200,7 @@ test("a reader sees the rules and explains requests, and is offered no change", 
     await page.reload();
     await expect(page.getByLabel("Method")).toHaveValue("POST");
     await expect(result).toContainText("Allowed by shop");
-    await services.publish(POLICY.replace("enforce", "observe"));
+    await services.publish(POLICY.replace("enforce", "observe"), undefined, ["lost-protection"]);
     await page.getByLabel("Caller").fill("cart");
     await expect(result).toContainText("passes in observe mode");
     await page.goBack();
@@ -224,7 +225,8 @@ test("the demo's gateway is shown and explained, and a split in it is shifted", 
             "target: {service: storefront}",
             `targets: [{service: storefront, weight: ${a}}, {service: cart, weight: ${b}}, {service: catalog, weight: ${c}}]`,
         );
-    await services.publish(split(60, 30, 10), key);
+    // The other routes to cart require a JWT.
+    await services.publish(split(60, 30, 10), key, ["lost-protection"]);
     await page.getByRole("spinbutton", { name: "catalog" }).fill("40");
     await button(page, "Review change").click();
     await page.getByLabel("Reason").fill("Move more pages");
