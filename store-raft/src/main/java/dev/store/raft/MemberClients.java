@@ -25,6 +25,14 @@ public interface MemberClients {
     /** Drops the connection to an endpoint, so that the next call connects at once and not after a backoff. */
     default void disconnect(String clientEndpoint) {}
 
+    /**
+     * Runs an action on this thread, outside the context of the call that the thread is serving. Requests that share a round with
+     * the leader continue on one request's thread, and must not inherit its deadline or its cancellation.
+     */
+    default void runDetached(Runnable action) {
+        action.run();
+    }
+
     /** The TLS configuration for connections between members; null if they use plaintext. */
     default @Nullable MemberTls tls() {
         return null;

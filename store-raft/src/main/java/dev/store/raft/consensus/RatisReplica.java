@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -61,12 +62,16 @@ public final class RatisReplica implements Replica {
     private volatile Function<Command, @Nullable CompletableFuture<Void>> check = command -> null;
     private volatile BooleanSupplier held = () -> false;
 
-    private RatisReplica(ReplicaOptions options, ReplicaCore core, Duration timeout) {
+    private RatisReplica(ReplicaOptions options, ReplicaCore core, Executor detached, Duration timeout) {
         this.options = options;
         this.core = core;
         this.timeout = timeout;
         this.keepAlives = new KeepAliveBatcher(
-                this::renewAtLeader, core.timer(), LinearizableReads.OVERTAKEN_AFTER, KeepAliveBatcher.LINGER);
+                this::renewAtLeader,
+                core.timer(),
+                detached,
+                LinearizableReads.OVERTAKEN_AFTER,
+                KeepAliveBatcher.LINGER);
         this.served = new RemoteCallHandler(core.local(), core.commitNotifier()::wanted);
         this.readYourWrites = new ReadYourWrites(core::leads, core.applied(), core.linearizableReads()::await);
     }
@@ -80,7 +85,8 @@ public final class RatisReplica implements Replica {
     public static RatisReplica open(ReplicaOptions options, ReplicaDependencies dependencies) {
         // Long enough for an election to finish, and short enough that a caller gets an error before its own deadline.
         Duration timeout = options.timings().electionMax().multipliedBy(3);
-        RatisReplica replica = new RatisReplica(options, ReplicaCore.start(options, dependencies), timeout);
+        RatisReplica replica = new RatisReplica(
+                options, ReplicaCore.start(options, dependencies), dependencies.members()::runDetached, timeout);
         if (options.loneFounding().isPresent() && replica.info().members().size() > 1) {
             replica.close();
             throw new ReplicaException(options.loneFounding().get());

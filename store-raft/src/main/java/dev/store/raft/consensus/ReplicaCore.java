@@ -154,6 +154,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 () -> progress.admit(true, () -> leader.callOnce(member -> member.readIndex(voters.ownTerm()))),
                 applied,
                 timer,
+                dependencies.members()::runDetached,
                 LinearizableReads.OVERTAKEN_AFTER);
         this.housekeeping = new Housekeeping(this, threads.background());
         this.failureDetector = new LeaderFailureDetector(

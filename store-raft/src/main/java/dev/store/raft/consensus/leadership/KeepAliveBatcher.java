@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -37,6 +38,7 @@ public final class KeepAliveBatcher {
 
     private final BiFunction<String, List<Long>, CompletableFuture<KeepAliveReply>> leader;
     private final ScheduledExecutorService timer;
+    private final Executor detached;
     private final Duration overtakenAfter;
     private final Duration linger;
 
@@ -88,15 +90,18 @@ public final class KeepAliveBatcher {
 
     /**
      * @param leader makes one call on the leader, and reports failures through the future
+     * @param detached runs the callers' next steps; see {@link dev.store.raft.MemberClients#runDetached}
      * @param overtakenAfter how long a round may delay the next one, which a new leader might serve
      */
     public KeepAliveBatcher(
             BiFunction<String, List<Long>, CompletableFuture<KeepAliveReply>> leader,
             ScheduledExecutorService timer,
+            Executor detached,
             Duration overtakenAfter,
             Duration linger) {
         this.leader = leader;
         this.timer = timer;
+        this.detached = detached;
         this.overtakenAfter = overtakenAfter;
         this.linger = linger;
     }
@@ -177,9 +182,12 @@ public final class KeepAliveBatcher {
     }
 
     private void send(List<Call> round) {
-        if (round.isEmpty()) {
-            return;
+        if (!round.isEmpty()) {
+            detached.execute(() -> call(round));
         }
+    }
+
+    private void call(List<Call> round) {
         CompletableFuture<Boolean> over = new CompletableFuture<>();
         ScheduledFuture<?> overtaking = timer.isShutdown()
                 ? null

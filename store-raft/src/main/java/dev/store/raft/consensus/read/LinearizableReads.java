@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -41,6 +42,7 @@ public final class LinearizableReads {
     private final Supplier<CompletableFuture<Long>> readIndex;
     private final AppliedIndex applied;
     private final ScheduledExecutorService timer;
+    private final Executor detached;
     private final long overtakenAfterMs;
 
     private final Object lock = new Object();
@@ -70,16 +72,19 @@ public final class LinearizableReads {
 
     /**
      * @param readIndex asks the leader once, and reports failures through the future
+     * @param detached runs the readers' next steps; see {@link dev.store.raft.MemberClients#runDetached}
      * @param overtakenAfter how long to wait for a call before sending another one
      */
     public LinearizableReads(
             Supplier<CompletableFuture<Long>> readIndex,
             AppliedIndex applied,
             ScheduledExecutorService timer,
+            Executor detached,
             Duration overtakenAfter) {
         this.readIndex = readIndex;
         this.applied = applied;
         this.timer = timer;
+        this.detached = detached;
         this.overtakenAfterMs = overtakenAfter.toMillis();
     }
 
@@ -111,14 +116,14 @@ public final class LinearizableReads {
         if (!response.isDone()) {
             watch(round);
         }
-        var _ = response.whenComplete((index, failure) -> {
+        var _ = response.whenComplete((index, failure) -> detached.execute(() -> {
             cancelTimeoutCheck(round);
             if (failure == null) {
                 succeeded(round, index);
             } else {
                 failed(round, GrpcErrors.fromGrpc(failure));
             }
-        });
+        }));
     }
 
     private void succeeded(Round round, long index) {

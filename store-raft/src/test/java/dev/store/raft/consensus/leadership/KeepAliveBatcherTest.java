@@ -34,6 +34,7 @@ class KeepAliveBatcherTest {
                     return call.reply();
                 },
                 timer,
+                Runnable::run,
                 overtakenAfter,
                 Duration.ofHours(1));
     }

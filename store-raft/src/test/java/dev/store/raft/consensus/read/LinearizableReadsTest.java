@@ -27,7 +27,7 @@ class LinearizableReadsTest {
     private final LinearizableReads reads = reads(Duration.ofHours(1));
 
     private LinearizableReads reads(Duration overtakenAfter) {
-        return new LinearizableReads(this::call, applied, timer, overtakenAfter);
+        return new LinearizableReads(this::call, applied, timer, Runnable::run, overtakenAfter);
     }
 
     private CompletableFuture<Long> call() {

@@ -3,6 +3,7 @@ package dev.store.server.core.memory;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import io.grpc.Context;
 import io.netty.util.internal.PlatformDependent;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -210,7 +211,8 @@ public final class ResponseMemory {
                     return;
                 }
             }
-            next.complete(null);
+            // A waiter must not continue in the context of the call that has made room.
+            Context.ROOT.run(() -> next.complete(null));
         }
     }
 

@@ -15,6 +15,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
+import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
@@ -98,6 +99,11 @@ public final class GrpcMembers implements MemberClients, AutoCloseable {
             gone.control.shutdown();
             gone.forwarding.shutdown();
         }
+    }
+
+    @Override
+    public void runDetached(Runnable action) {
+        Context.ROOT.run(action);
     }
 
     /** A channel to a member, for peer services other than {@link MemberCalls}. Its calls carry this cluster's id. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
+import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,18 @@ class ResponseMemoryTest {
 
     private ResponseMemory.Reservation hold(String caller, int bytes) {
         return memory.hold(bytes, () -> cutOff.add(caller));
+    }
+
+    @Test
+    void aWaiterDoesNotInheritTheCancellationOfTheCallThatMadeRoom() {
+        ResponseMemory.Reservation large = hold("first", 500);
+        CompletableFuture<Context> resumedIn = memory.awaitRoom(LONG).thenApply(_ -> Context.current());
+
+        try (Context.CancellableContext first = Context.ROOT.withCancellation()) {
+            first.run(() -> memory.release(large));
+        }
+
+        assertThat(resumedIn.join().isCancelled()).isFalse();
     }
 
     @Test
