@@ -1,10 +1,12 @@
 package dev.store.server.service.backup;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessMode;
 import dev.store.raft.Caller;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.apply.StoredKeyspace;
 import dev.store.raft.storage.DamageException;
 import java.io.IOException;
@@ -13,23 +15,37 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a restored state the mode, users, roles and tokens of the backup's end, so that a restore undoes no revocation.
+ * Gives a restored state the mode, users, roles, tokens and {@link DataGuards} of the backup's end, so that a restore undoes no
+ * revocation.
  *
  * <p>The result depends only on the restored state and on those records, and not on the revision at which they were read. Nodes that
  * read different ends therefore agree, unless access control changed in between. Then their states have different hashes, and they
  * refuse each other as two histories.
  */
 public final class AccessRestore {
+    private static final String PRINCIPAL = Caller.job("restore").principal();
 
     /** The access control of one moment. */
-    private record Source(String history, long revision, AccessMode mode, AccessRecords records) {
+    private record Source(String history, long revision, AccessMode mode, AccessRecords records, DataGuards guards) {
         String moment() {
             return history + "@" + revision;
+        }
+
+        List<String> describeChanges(AccessRecords earlier, List<DataGuards.Missing> missing) throws IOException {
+            return Stream.concat(
+                            earlier.describeChanges(records, System.currentTimeMillis()).stream(),
+                            missing.stream().map(DataGuards.Missing::description))
+                    .distinct()
+                    .toList();
         }
     }
 
@@ -112,13 +128,17 @@ public final class AccessRestore {
         try (Keyspace state = replay.run(directory).state();
                 KeyspaceView view = state.view()) {
             return new Source(
-                    replay.history().history(), state.revision(), state.access().mode(), AccessRecords.of(view));
+                    replay.history().history(),
+                    state.revision(),
+                    state.access().mode(),
+                    AccessRecords.of(view),
+                    new DataGuards(view));
         } finally {
             Directories.delete(directory);
         }
     }
 
-    /** Writes the access control into the state of the restored moment. That takes one revision if it differs. */
+    /** Writes the access control into the state of the restored moment. That takes a revision for each namespace that differs. */
     public Carried writeTo(StoredKeyspace state) throws IOException {
         if (source == null) {
             return new Carried(history + "@" + state.revision(), List.of());
@@ -134,15 +154,20 @@ public final class AccessRestore {
                             + " leaves the cluster open");
         }
         AccessRecords restored;
+        List<DataGuards.Missing> guards;
         try (KeyspaceView view = state.view()) {
             restored = AccessRecords.of(view);
+            guards = source.guards.missingIn(view);
         }
         state.restoreRecords(
-                AccessRecords.SCOPE,
-                Caller.job("restore").principal(),
-                restored.writtenIn(source.records),
-                restored.deletedIn(source.records));
-        return new Carried(source.moment(), restored.describeChanges(source.records, System.currentTimeMillis()));
+                AccessRecords.SCOPE, PRINCIPAL, restored.writtenIn(source.records), restored.deletedIn(source.records));
+        Map<String, SortedMap<ByteString, ByteString>> written = new TreeMap<>();
+        for (DataGuards.Missing guard : guards) {
+            written.computeIfAbsent(guard.namespace(), _ -> DataGuards.sorted()).put(guard.key(), guard.value());
+        }
+        written.forEach(
+                (namespace, records) -> state.restoreRecords(Scope.records(namespace), PRINCIPAL, records, List.of()));
+        return new Carried(source.moment(), source.describeChanges(restored, guards));
     }
 
     /**
@@ -160,6 +185,6 @@ public final class AccessRestore {
             return List.of();
         }
         Source end = read(backups.find(newest.get(), Moment.LATEST), scratch);
-        return Failures.first(AccessRecords.of(state).describeChanges(end.records, System.currentTimeMillis()));
+        return Failures.first(end.describeChanges(AccessRecords.of(state), end.guards.missingIn(state)));
     }
 }

@@ -19,13 +19,16 @@ import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.apply.StoredKeyspace;
+import dev.store.raft.keyspace.znode.ZnodeKeys;
 import dev.store.raft.v1.AccessLoginRecord;
 import dev.store.raft.v1.AccessModeRecord;
 import dev.store.raft.v1.AccessRoleRecord;
 import dev.store.raft.v1.AccessTokenRecord;
 import dev.store.raft.v1.AccessUserRecord;
+import dev.store.raft.v1.ApprovalRuleRecord;
 import dev.store.raft.v1.BackupLedger;
 import dev.store.raft.v1.Command;
+import dev.store.raft.v1.ZnodeRecord;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.records.RecordCommand;
 import java.io.IOException;
@@ -35,6 +38,8 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,7 +68,8 @@ class AccessRestoreTest {
      *
      * @param founding the name of its snapshot, by which the founders recognize each other
      */
-    private record Restored(AccessTable access, String value, String founding, AccessRestore.Carried carried) {
+    private record Restored(
+            AccessTable access, String value, String founding, AccessRestore.Carried carried, Path snapshot) {
         boolean accepts(String secret) {
             return access.credentials().find(Authorizer.hash(secret)) != null;
         }
@@ -188,7 +194,7 @@ class AccessRestoreTest {
             ByteString value =
                     view.get(Scope.user("").key(KEY), 0).orElseThrow().value();
             return new Restored(
-                    state.access(), value.toStringUtf8(), snapshot.getFileName().toString(), carried);
+                    state.access(), value.toStringUtf8(), snapshot.getFileName().toString(), carried, snapshot);
         }
     }
 
@@ -226,6 +232,57 @@ class AccessRestoreTest {
         Restored old = restore("2", "2");
         assertThat(old.accepts("leaked")).isTrue();
         assertThat(old.access.mode()).isEqualTo(AccessMode.ACCESS_MODE_OFF);
+    }
+
+    @Test
+    void laterApprovalRulesAndZnodeAclsAreKept() throws IOException {
+        ByteString lifted = RecordKey.of(RecordKind.APPROVAL_RULE, "lifted", "");
+        ByteString added = RecordKey.of(RecordKind.APPROVAL_RULE, "added", "");
+        upload(RecordCommand.by(JOB.in("team"))
+                .put(lifted, ApprovalRuleRecord.getDefaultInstance())
+                .put(ZnodeKeys.node("/closed"), znode(1, "old"))
+                .put(ZnodeKeys.node("/opened"), znode(1, "old", "ann"))
+                .put(ZnodeKeys.node("/replaced"), znode(1, "old"))
+                .build());
+        upload(RecordCommand.by(JOB.in("team"))
+                .delete(lifted)
+                .put(added, ApprovalRuleRecord.getDefaultInstance())
+                .put(ZnodeKeys.node("/closed"), znode(1, "new", "ann"))
+                .put(ZnodeKeys.node("/opened"), znode(1, "new"))
+                .put(ZnodeKeys.node("/replaced"), znode(2, "new", "ann"))
+                .build());
+
+        Restored restored = restore("4", null);
+
+        assertThat(restored.carried.changes())
+                .containsExactly(
+                        "set an approval rule in namespace team", "changed the ACL of /closed in namespace team");
+        try (Keyspace state = new RocksFormat(directory.resolve("native")).open(restored.snapshot);
+                KeyspaceView view = state.view()) {
+            Function<ByteString, ByteString> stored = key ->
+                    view.get(Scope.records("team").key(key), 0).orElseThrow().value();
+            assertThat(List.of(lifted, added)).map(stored).containsOnly(ByteString.EMPTY);
+            assertThat(Stream.of("/closed", "/opened", "/replaced")
+                            .map(ZnodeKeys::node)
+                            .map(stored))
+                    .containsExactly(
+                            znode(1, "old", "ann").toByteString(),
+                            znode(1, "old", "ann").toByteString(),
+                            znode(1, "old").toByteString());
+        }
+        assertThat(restore("4", "4").carried.changes()).isEmpty();
+    }
+
+    private static ZnodeRecord znode(long czxid, String data, String... readers) {
+        ZnodeRecord.Builder znode = ZnodeRecord.newBuilder().setCzxid(czxid).setData(ByteString.copyFromUtf8(data));
+        for (String reader : readers) {
+            znode.addAclBuilder()
+                    .setPermissions(1)
+                    .getIdentityBuilder()
+                    .setScheme("digest")
+                    .setText(reader);
+        }
+        return znode.build();
     }
 
     @Test
