@@ -10,6 +10,7 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
+import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.Command;
@@ -46,13 +47,15 @@ final class ApprovalCheck {
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
             .build();
 
+    private final Caller caller;
     private final String namespace;
     private final RecordCommand planned;
     private final Command command;
     private final Clearance clearance;
 
-    ApprovalCheck(String namespace, RecordCommand planned, Clearance clearance) {
-        this.namespace = namespace;
+    ApprovalCheck(Caller caller, RecordCommand planned, Clearance clearance) {
+        this.caller = caller;
+        this.namespace = caller.namespace();
         this.planned = planned;
         this.command = planned.build();
         this.clearance = clearance;
@@ -66,7 +69,7 @@ final class ApprovalCheck {
         return records.reads()
                 .brief(LOCAL, view -> byGroup(view, targets))
                 .thenCompose(known -> known.map(CompletableFuture::completedFuture)
-                        .orElseGet(() -> records.reads().large(LOCAL, view -> {
+                        .orElseGet(() -> records.reads().compute(caller, LOCAL, view -> {
                             ApprovalRules rules = ApprovalRules.read(references, view, namespace);
                             List<EntryName> ruled =
                                     targets.stream().filter(rules::covers).toList();
@@ -76,7 +79,7 @@ final class ApprovalCheck {
                 .thenApply(this::admitted);
     }
 
-    /** Returns the covered targets if references cannot matter, which saves the usual write a turn on the read pool. */
+    /** Returns the covered targets if references cannot matter, which saves the usual write a turn on the work pool. */
     private Optional<List<EntryName>> byGroup(KeyspaceView view, Set<EntryName> targets) {
         StoredRules rules = new StoredRules(view, namespace);
         boolean all = targets.stream().allMatch(target -> rules.includes(target.group()));

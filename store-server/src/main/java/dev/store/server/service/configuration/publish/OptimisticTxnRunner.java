@@ -194,7 +194,7 @@ public final class OptimisticTxnRunner {
             }
             return command == null
                     ? CompletableFuture.completedFuture(new Planned<>(null, plan.unchanged(), null))
-                    : new ApprovalCheck(caller.namespace(), command, clearance)
+                    : new ApprovalCheck(caller, command, clearance)
                             .run(records, references)
                             .thenApply(allowed -> new Planned<>(allowed, null, null));
         }

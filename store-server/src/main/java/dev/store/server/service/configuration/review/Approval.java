@@ -54,7 +54,7 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
 
     @Override
     public CompletableFuture<Plan<ReviewDecisionResponse>> plan(long revision) {
-        return context.read(revision, this::prepare).thenCompose(prepared -> {
+        return context.read(caller, revision, this::prepare).thenCompose(prepared -> {
             attempt = prepared;
             return prepared.write().plan(revision).thenApply(plan -> {
                 RecordCommand command = plan.command() == null ? RecordCommand.by(caller) : plan.command();

@@ -17,7 +17,7 @@ record Rejection(ReviewContext context, Caller caller, ReviewDecisionRequest dec
         implements Change<ReviewDecisionResponse> {
     @Override
     public CompletableFuture<Plan<ReviewDecisionResponse>> plan(long revision) {
-        return context.read(revision, view -> {
+        return context.read(caller, revision, view -> {
             StoredRequest request = context.reviewers().find(view, caller, decision.getId());
             request.requireOpen();
             // A token must not withdraw the requests of the other tokens that the same administrator has created.

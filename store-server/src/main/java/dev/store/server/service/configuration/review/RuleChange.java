@@ -64,7 +64,7 @@ final class RuleChange implements Change<ReviewRuleResponse> {
         return context.config()
                 .plans()
                 .isReached()
-                .thenCompose(reached -> context.read(revision, view -> {
+                .thenCompose(reached -> context.read(caller, revision, view -> {
                     StoredRules rules = new StoredRules(view, caller.namespace());
                     return sets ? set(rules, reached) : remove(rules);
                 }));

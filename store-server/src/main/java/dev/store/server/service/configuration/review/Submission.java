@@ -63,7 +63,7 @@ final class Submission implements Change<ReviewSubmitResponse> {
                         ? CompletableFuture.completedFuture(Plan.unchanged(ReviewSubmitResponse.newBuilder()
                                 .setHeader(context.header(revision))
                                 .build()))
-                        : context.read(revision, view -> submit(view, revision)));
+                        : context.read(caller, revision, view -> submit(view, revision)));
     }
 
     private Plan<?> writable(Plan<?> plan) {

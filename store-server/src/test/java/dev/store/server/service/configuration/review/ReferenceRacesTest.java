@@ -14,8 +14,14 @@ import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ReviewGrpc;
 import dev.store.api.v1.ReviewRuleRequest;
+import dev.store.raft.Caller;
+import dev.store.raft.v1.ApprovalRuleRecord;
+import dev.store.server.core.records.RecordCommand;
+import dev.store.server.service.configuration.publish.StoredRules;
 import dev.store.server.testing.TestCluster;
+import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -23,7 +29,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a rule with references on several members. */
+/** Tests that a rule follows references. */
 class ReferenceRacesTest {
     private static ConfigPublishRequest overriding(String entry, String content) {
         return release(text(entry, content)).toBuilder()
@@ -69,6 +75,22 @@ class ReferenceRacesTest {
             cluster.restart(restarted);
             cluster.awaitReady();
             refused(ErrorCode.APPROVAL_REQUIRED, () -> config(restarted).publish(release(text("free/target39", "x"))));
+        }
+    }
+
+    @Test
+    void aRuleThatWasStoredWithoutTheOptionFollowsPlaceholders(@TempDir Path directory) throws IOException {
+        try (TestCluster cluster = TestCluster.start(directory, 1, Map.of())) {
+            TestCluster.Node node = cluster.node(0);
+            publish(node, text("pay/app", "${shared/bank}"));
+            RecordCommand rule = RecordCommand.by(Caller.job("test"))
+                    .put(StoredRules.key("pay"), ApprovalRuleRecord.getDefaultInstance());
+            node.server()
+                    .replica()
+                    .propose(rule.build(), Duration.ofSeconds(20))
+                    .join();
+
+            refused(ErrorCode.APPROVAL_REQUIRED, () -> config(node).publish(release(text("shared/bank", "x"))));
         }
     }
 }
