@@ -24,7 +24,8 @@ class EnvoyApiTest {
             "stream_flush_timeout",
             "request_trailers_mutations",
             "grpc_service",
-            "log_name");
+            "log_name",
+            "envoy.type.tracing.v3.CustomTag.value");
 
     @Test
     void eachFieldMatchesEnvoysApi() {
@@ -36,7 +37,7 @@ class EnvoyApiTest {
                 fields++;
                 FieldDescriptor real = theirs.findFieldByName(field.getName());
                 if (real == null
-                        ? !NEWER_FIELDS.contains(field.getName())
+                        ? !NEWER_FIELDS.contains(field.getName()) && !NEWER_FIELDS.contains(field.getFullName())
                         : !signature(real).equals(signature(field))) {
                     wrong.add(field.getFullName() + ": " + signature(field) + ", but in Envoy "
                             + (real == null ? "nothing" : signature(real)));

@@ -213,7 +213,7 @@ class ProxyTelemetryIT {
     void theGatewaySamplesRequestsAndTheSidecarsContinueTheirTraces() {
         int requests = 60;
         for (int i = 0; i < requests; i++) {
-            assertThat(get("/traced", "x-client-trace-id", "1")).isEqualTo(200);
+            assertThat(get("/traced?token=private", "x-client-trace-id", "1")).isEqualTo(200);
         }
         edge.await(
                 "the spans of later requests",
@@ -224,6 +224,8 @@ class ProxyTelemetryIT {
             edge.await("a whole trace", () -> chain(root).size() == 5);
             assertThat(chain(root)).containsExactly("front", "front", "cart", "cart", "stock.eu");
         }
+        assertThat(collector.spans())
+                .noneMatch(span -> span.attributes().toString().contains("private"));
     }
 
     private static List<OtlpReceiver.Span> roots(String path) {

@@ -17,9 +17,7 @@ import java.util.TreeMap;
 record AccessLogFormat(SortedMap<String, String> fields, String summary) {
     static AccessLogFormat http(TrafficDirection direction, String namespace, String service) {
         SortedMap<String, String> fields = common(direction, namespace, service, RbacBuilder.HTTP_FILTER);
-        // The query is left out, because it can hold credentials. The path before a rewrite
-        // is in a header, which the caller of an inbound listener could forge.
-        String path = direction == TrafficDirection.INBOUND ? "%PATH(NQ:PATH)%" : "%PATH(NQ:ORIG_OR_PATH)%";
+        String path = path(direction);
         fields.put("path", path);
         fields.put("protocol", "%PROTOCOL%");
         fields.put("method", "%REQ(:METHOD)%");
@@ -33,6 +31,14 @@ record AccessLogFormat(SortedMap<String, String> fields, String summary) {
         fields.put("trace_id", "%TRACE_ID%");
 
         return new AccessLogFormat(fields, "%REQ(:METHOD)% " + path + " %RESPONSE_CODE%");
+    }
+
+    /**
+     * The path without the query, which can hold credentials. The path before a rewrite is in a header, which the caller of an inbound
+     * listener could forge.
+     */
+    static String path(TrafficDirection direction) {
+        return direction == TrafficDirection.INBOUND ? "%PATH(NQ:PATH)%" : "%PATH(NQ:ORIG_OR_PATH)%";
     }
 
     static AccessLogFormat tcp(TrafficDirection direction, String namespace, String service) {

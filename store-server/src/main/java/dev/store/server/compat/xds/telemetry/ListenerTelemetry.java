@@ -8,6 +8,7 @@ import dev.store.server.compat.xds.resource.EnvoyTraits;
 import dev.store.server.compat.xds.v3.AccessLog;
 import dev.store.server.compat.xds.v3.AnyValue;
 import dev.store.server.compat.xds.v3.ApiVersion;
+import dev.store.server.compat.xds.v3.CustomTag;
 import dev.store.server.compat.xds.v3.FileAccessLog;
 import dev.store.server.compat.xds.v3.Filter;
 import dev.store.server.compat.xds.v3.FilterChain;
@@ -68,6 +69,7 @@ record ListenerTelemetry(TelemetryOptions options, String namespace, String serv
     private void trace(HttpConnectionManager.Tracing.Builder tracing, TrafficDirection direction) {
         // A gateway is both a server and a client. A sidecar has a listener for each role.
         tracing.setSpawnUpstreamSpan(BoolValue.of(direction == TrafficDirection.UNSPECIFIED))
+                .addCustomTags(url(direction))
                 .getProviderBuilder()
                 .setName("envoy.tracers.opentelemetry")
                 .setTypedConfig(Any.pack(OpenTelemetryConfig.newBuilder()
@@ -75,6 +77,14 @@ record ListenerTelemetry(TelemetryOptions options, String namespace, String serv
                         .setServiceName(service)
                         .setSampler(sampler())
                         .build()));
+    }
+
+    /** Replaces Envoy's own tag, which has the query. An older Envoy cannot format a tag, so it reports no URL. */
+    private CustomTag.Builder url(TrafficDirection direction) {
+        CustomTag.Builder tag = CustomTag.newBuilder().setTag("http.url");
+        return envoy.isRecent()
+                ? tag.setValue("%REQ(:SCHEME)%://%REQ(:AUTHORITY)%" + AccessLogFormat.path(direction))
+                : tag.setLiteral(CustomTag.Literal.newBuilder().setValue("-"));
     }
 
     /**
