@@ -1,17 +1,20 @@
 package dev.store.server.core.gateway;
 
+import dev.store.api.tls.Plaintext;
 import dev.store.api.v1.GatewayRoute;
 import dev.store.api.v1.GatewaySpec;
 import dev.store.api.v1.TrafficTarget;
 import dev.store.server.core.traffic.HostPatterns;
 import dev.store.server.core.traffic.PolicyProtection;
 import dev.store.server.core.traffic.RequestSet;
+import java.net.URI;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -49,8 +52,19 @@ final class GatewayProtection {
         Set<String> headers = EffectiveRoute.claimHeaders(before);
         headers.removeAll(EffectiveRoute.claimHeaders(after));
         headers.forEach(header -> lost.add(header + " no longer carries a claim, so clients can set it"));
+        Set<String> forgeable = plaintextKeyUrls(after);
+        forgeable.removeAll(plaintextKeyUrls(before));
+        forgeable.forEach(url ->
+                lost.add("keys are fetched from " + url + " without TLS, so others on the network could forge tokens"));
         lost.addAll(PolicyProtection.lostTargetTls(targets(before), targets(after)));
         return List.copyOf(lost);
+    }
+
+    private static Set<String> plaintextKeyUrls(GatewaySpec spec) {
+        return spec.getIssuersList().stream()
+                .map(issuer -> issuer.getJwksUrl())
+                .filter(url -> url.startsWith("http:") && !Plaintext.isLoopback(KeySets.host(URI.create(url))))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     private static boolean servesPlaintext(GatewaySpec spec) {

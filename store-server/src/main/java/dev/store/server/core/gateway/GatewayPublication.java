@@ -101,13 +101,14 @@ public final class GatewayPublication implements ContentRule {
     @Override
     public List<String> lostProtection(String namespace, String name, ReleaseStep step, @Nullable Draft draft) {
         StoredGateway stored = gateways.gateways(namespace).get(name);
-        return stored == null
-                ? List.of()
-                : step.compare(
-                        spec(stored.stable()),
-                        spec(stored.canary() == null ? null : stored.canary().version()),
-                        draft == null ? GatewaySpec.getDefaultInstance() : read(draft),
-                        GatewayProtection::lost);
+        return step.compare(
+                spec(stored == null ? null : stored.stable()),
+                spec(
+                        stored == null || stored.canary() == null
+                                ? null
+                                : stored.canary().version()),
+                draft == null ? GatewaySpec.getDefaultInstance() : read(draft),
+                GatewayProtection::lost);
     }
 
     private static GatewaySpec spec(@Nullable GatewayVersion version) {

@@ -81,10 +81,6 @@ final class GatewayExplainer {
                 .filter(listener -> Listeners.lacksIpv4(spec, listener))
                 .forEach(listener -> notes.add("port " + listener.getPort()
                         + " accepts only IPv6; for IPv4, add a listener on 0.0.0.0 with the same port"));
-        spec.getIssuersList().stream()
-                .filter(issuer -> issuer.getJwksUrl().startsWith("http:"))
-                .forEach(issuer -> notes.add("the keys of " + issuer.getName()
-                        + " are fetched without TLS, so anybody on that network path can forge tokens"));
     }
 
     private void noteClaimMatches(String service, TrafficPolicy policy) {

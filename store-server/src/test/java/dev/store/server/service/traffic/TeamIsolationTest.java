@@ -396,6 +396,15 @@ class TeamIsolationTest extends OneNode {
     }
 
     @Test
+    void aNewGatewayFetchesKeysWithoutTlsOnlyFromLoopback() {
+        String plaintext = GATEWAY.replace("https://", "http://");
+        assertWarns("could forge tokens", team -> team.publish(EDGE, plaintext));
+        assertThat(owner.publish(EDGE, plaintext.replace("/me", "/you"))).isEmpty();
+        assertThat(owner.publish(EDGE, plaintext.replace("login.test", "[::1]")))
+                .isEmpty();
+    }
+
+    @Test
     void theFieldConsentReplacesEveryOtherWayToAService() {
         owner.publish(LEDGER, "consent: {from: blog}");
         blog.publish(BLOG, TO_LEDGER);
