@@ -42,8 +42,8 @@ public final class ContextsFile {
         if (own != null) {
             return new ContextsFile(own);
         }
-        String shared = environment.getOrDefault("STORE_CONFIG", "");
-        if (!shared.isEmpty() && !holdsNodeSettings(new File(shared))) {
+        String shared = VariableText.get(environment, "STORE_CONFIG");
+        if (shared != null && !holdsNodeSettings(new File(shared))) {
             return new ContextsFile(shared);
         }
         String directory = environment.get("XDG_CONFIG_HOME");

@@ -151,6 +151,7 @@ class ContextsFileTest {
 
     @Test
     void storeContextsFileOverridesStoreConfig() {
+        assertThatThrownBy(() -> ContextsFile.of(Map.of("STORE_CONFIG", ""))).hasMessageContaining("set but empty");
         assertThat(ContextsFile.of(Map.of("STORE_CONTEXTS_FILE", "/a.yaml", "STORE_CONFIG", "/b.yaml")))
                 .hasToString("/a.yaml");
     }

@@ -71,9 +71,12 @@ public record ServerArguments(Action action, @Nullable Path file, boolean json, 
      * also uses that variable for its contexts file, which the server ignores.
      */
     public @Nullable Path fileOr(Map<String, String> environment) {
-        String named = environment.getOrDefault("STORE_CONFIG", "");
-        if (file != null || named.isEmpty()) {
+        String named = environment.get("STORE_CONFIG");
+        if (file != null || named == null) {
             return file;
+        }
+        if (named.isBlank()) {
+            throw new SettingsException(List.of("STORE_CONFIG: set but empty (expected: a file, or not set at all)"));
         }
         return SettingsSources.isContextsFile(Path.of(named)) ? null : Path.of(named);
     }

@@ -80,7 +80,14 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
         new TreeMap<>(environment).forEach((variable, text) -> {
             String name = names.get(variable);
             if (name != null) {
-                given.put(name, new RawValue(QUOTED.matcher(text.strip()).replaceFirst("$2"), variable));
+                String value = QUOTED.matcher(text.strip()).replaceFirst("$2");
+                if (value.isEmpty()) {
+                    // NAME=$UNSET would silently turn off the backup, or drop the other members.
+                    errors.add(variable + ": set but empty (expected: a value, or not set at all; the flag --" + name
+                            + "= clears a setting)");
+                } else {
+                    given.put(name, new RawValue(value, variable));
+                }
             } else if ((prefixes.stream().anyMatch(variable::startsWith) && !isSetByKubernetes(variable, text))
                     || names.containsKey(variable.replace("STORE_ADAPTER_", "STORE_ADAPTERS_"))) {
                 errors.add(variable + ": unknown environment variable" + Suggestion.forName(variable, names.keySet()));

@@ -1,6 +1,7 @@
 package dev.store.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,6 +36,11 @@ class SharedConfigVariableTest {
         Path file = Files.writeString(directory.resolve("store.yaml"), content);
 
         assertThat(command.fileOr(Map.of("STORE_CONFIG", file.toString()))).isEqualTo(file);
+    }
+
+    @Test
+    void anEmptyVariableIsRefused() {
+        assertThatThrownBy(() -> command.fileOr(Map.of("STORE_CONFIG", ""))).hasMessageContaining("set but empty");
     }
 
     /** A mistyped path must not start a node with the default settings. */

@@ -35,6 +35,14 @@ class SettingsSourcesTest {
         assertThat(load(environment).cluster().name()).isEqualTo("shop");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", " ", "\"\""})
+    void anEmptyVariableIsRefusedForEverySetting(String empty) {
+        assertThat(ServerSettings.CATALOG.settings())
+                .allSatisfy(setting -> assertThatThrownBy(() -> load(Map.of(setting.environmentName(), empty)))
+                        .hasMessageContaining(setting.environmentName() + ": set but empty"));
+    }
+
     @Test
     void aPortThatAUserSetsIsStillReported() {
         assertThatThrownBy(() -> load(Map.of("STORE_CLIENT_PORT", "7400")))
