@@ -25,6 +25,7 @@ import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import io.grpc.Channel;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -65,6 +66,43 @@ class NetworkExposureTest {
         NetworkExposure trusted = NetworkExposure.of(settings(tls, Map.of(port, address, OPT_OUT, "true")));
         assertThat(trusted.plaintextRefusal()).isEmpty();
         assertThat(trusted.deniesAll(AccessTable.empty())).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://login.test/keys, true",
+        "http://192.0.2.1:80, true",
+        "https://login.test/keys, false",
+        "http://localhost/keys, false",
+        "http://[::1]:80/keys, false"
+    })
+    void keysAndCredentialsTravelWithoutTlsOnlyOnLoopback(String url, boolean refused) throws IOException {
+        String providers = Files.writeString(
+                        directory.resolve("providers.yaml"),
+                        "providers:\n- {name: a, audience: b, issuer: '" + url + "', local-users: true}")
+                .toString();
+        for (Map<String, String> used : List.of(
+                Map.of("access.providers", providers),
+                Map.of("access.jwt-keys", url, "access.jwt-issuer", "http://name.test", "access.jwt-audience", "a"),
+                Map.of("tracing.endpoint", url, "tracing.headers", "headers.txt"))) {
+            assertThat(NetworkExposure.of(settings("off", used))
+                            .plaintextRefusal()
+                            .isPresent())
+                    .as("%s", used)
+                    .isEqualTo(refused);
+        }
+    }
+
+    @Test
+    void theOptOutIsAudited() throws IOException {
+        Path audit = directory.resolve("audit.log");
+        TestCluster.start(directory, 1, Map.of(OPT_OUT, "true", "audit.file", audit.toString()))
+                .close();
+
+        assertThat(Files.readAllLines(audit))
+                .singleElement()
+                .asString()
+                .contains("\"act\"", "system:settings", OPT_OUT);
     }
 
     @Test

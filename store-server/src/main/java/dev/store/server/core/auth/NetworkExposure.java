@@ -2,26 +2,32 @@ package dev.store.server.core.auth;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.tls.Plaintext;
 import dev.store.api.v1.AccessMode;
 import dev.store.raft.access.AccessTable;
 import dev.store.server.settings.Adapter;
 import dev.store.server.settings.Endpoint;
+import dev.store.server.settings.IdentityProvider;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.TlsMode;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * The rule that a node serves addresses other than loopback only with TLS and enforced access control, unless
- * {@code node.insecure-network} is set. DNS has no TLS, so its port needs only access control.
+ * {@code node.insecure-network} is set. DNS has no TLS, so its port needs only access control. The node's own calls
+ * need TLS in the same way if they carry a credential or its keys.
  */
 public final class NetworkExposure {
     /** A node that listens on loopback only, and has no first administrator to create. */
-    static final NetworkExposure NONE = new NetworkExposure(List.of(), List.of(), false);
+    static final NetworkExposure NONE = new NetworkExposure(List.of(), List.of(), List.of(), false);
 
     private static final String OPT_OUT = "On a trusted network, or while you migrate, set node.insecure-network: true";
+
+    private static final Pattern HTTP_HOST = Pattern.compile("(?i)^http://(\\[[^]]*]|[^:/]*)");
 
     /** The settings, with their values, of the ports that the rule covers. */
     private final List<String> ports;
@@ -29,11 +35,16 @@ public final class NetworkExposure {
     /** Those of them that would accept plain text although they could use TLS. */
     private final List<String> plaintextPorts;
 
+    /** The URLs at which the node would fetch the keys of tokens, or send a credential, in plain text. */
+    private final List<String> plaintextUrls;
+
     private final boolean createsAdministrator;
 
-    private NetworkExposure(List<String> ports, List<String> plaintextPorts, boolean createsAdministrator) {
+    private NetworkExposure(
+            List<String> ports, List<String> plaintextPorts, List<String> plaintextUrls, boolean createsAdministrator) {
         this.ports = ports;
         this.plaintextPorts = plaintextPorts;
+        this.plaintextUrls = plaintextUrls;
         this.createsAdministrator = createsAdministrator;
     }
 
@@ -41,7 +52,7 @@ public final class NetworkExposure {
     public static NetworkExposure of(ServerSettings settings) {
         boolean createsAdministrator = settings.access().rootPassword().isPresent();
         if (settings.node().insecureNetwork()) {
-            return new NetworkExposure(List.of(), List.of(), createsAdministrator);
+            return new NetworkExposure(List.of(), List.of(), List.of(), createsAdministrator);
         }
         List<String> ports = new ArrayList<>();
         addIfExposed(ports, "client.listen", Optional.of(settings.client().listen()));
@@ -54,7 +65,26 @@ public final class NetworkExposure {
         if (settings.adapters().isEnabled(Adapter.DNS)) {
             addIfExposed(ports, "dns.listen", settings.dns().listen());
         }
-        return new NetworkExposure(ports, plaintextPorts, createsAdministrator);
+        return new NetworkExposure(ports, plaintextPorts, plaintextUrls(settings), createsAdministrator);
+    }
+
+    private static List<String> plaintextUrls(ServerSettings settings) {
+        List<String> urls = new ArrayList<>();
+        for (IdentityProvider provider : settings.access().allProviders()) {
+            provider.jwt().ifPresent(jwt -> {
+                urls.add(jwt.keys().location());
+                // Otherwise the issuer is only a name, which the node never calls.
+                if (jwt.keys().location().isEmpty() || provider.client().isPresent()) {
+                    urls.add(jwt.issuer());
+                }
+            });
+        }
+        if (settings.tracing().headers().isPresent()) {
+            settings.tracing().endpoint().ifPresent(urls::add);
+        }
+        return urls.stream()
+                .filter(url -> HTTP_HOST.matcher(url).results().anyMatch(host -> !Plaintext.isLoopback(host.group(1))))
+                .toList();
     }
 
     private static void addIfExposed(List<String> ports, String setting, Optional<Endpoint> listen) {
@@ -65,8 +95,13 @@ public final class NetworkExposure {
                 .ifPresent(endpoint -> ports.add(setting + ": " + endpoint));
     }
 
-    /** Why the node must not open its ports, whatever its data says; empty if it may. */
+    /** Why the node must not start, whatever its data says; empty if it may. */
     public Optional<String> plaintextRefusal() {
+        if (!plaintextUrls.isEmpty()) {
+            return Optional.of(String.join(", ", plaintextUrls)
+                    + ": not loopback, and not https, so other machines could read or forge tokens. Use https. "
+                    + OPT_OUT);
+        }
         return plaintextPorts.isEmpty()
                 ? Optional.empty()
                 : Optional.of(String.join(", ", plaintextPorts)

@@ -1,5 +1,7 @@
 package dev.store.server.service.audit;
 
+import com.google.protobuf.Option;
+import dev.store.raft.Caller;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
@@ -24,7 +26,24 @@ public final class AuditModule implements ServerModule {
             Auditor auditor = new Auditor(opened, limiter, settings.changes());
             context.authorizer().add(auditor);
             context.authorizer().record(auditor);
+            recordOverride(
+                    context, "node.insecure-network", context.settings().node().insecureNetwork());
+            recordOverride(
+                    context,
+                    "backup.insecure-unencrypted",
+                    context.settings().backup().insecureUnencrypted());
         });
+    }
+
+    private static void recordOverride(ServerContext context, String setting, boolean isSet) {
+        if (isSet) {
+            context.authorizer()
+                    .recordAdminAction(
+                            Caller.job("settings"),
+                            "start",
+                            Option.newBuilder().setName(setting).build(),
+                            0);
+        }
     }
 
     @Override
