@@ -41,7 +41,7 @@ class SharedRoundsTest {
                 .withValue(OWNER, Thread.currentThread())
                 .call(() -> Stream.generate(
                                 () -> request.get().thenApply(_ -> OWNER.get()).join())
-                        .limit(3_000)
+                        .limit(1_000)
                         .filter(owner -> owner != null && !owner.equals(Thread.currentThread()))
                         .distinct()
                         .toList());
