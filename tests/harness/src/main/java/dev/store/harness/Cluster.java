@@ -155,8 +155,17 @@ public final class Cluster implements AutoCloseable {
 
     /** The {@code store} command, configured for this cluster. Its output is saved in the given directory. */
     public StoreCommand command(Path where) {
-        TlsConfig tls = TlsConfig.of(nodes().get(0));
-        return new StoreCommand(Distribution.find(), where, TlsConfig.environment(tls, endpoints()));
+        return new StoreCommand(Distribution.find(), where, environment());
+    }
+
+    /** The variables that connect a client to this cluster, with the TLS settings and the token of the first node. */
+    public Map<String, String> environment() {
+        Node first = nodes().get(0);
+        Map<String, String> environment = TlsConfig.environment(TlsConfig.of(first), endpoints());
+        if (!first.token().isEmpty()) {
+            environment.put("STORE_TOKEN", first.token());
+        }
+        return environment;
     }
 
     /** Creates a node that will join the cluster. It is not started and is not a member yet. */

@@ -32,6 +32,7 @@ public final class Node implements AutoCloseable {
     private volatile boolean hidden;
     private volatile boolean productMemory;
     private volatile Path jars;
+    private volatile String token = "";
 
     Node(
             Distribution distribution,
@@ -243,6 +244,15 @@ public final class Node implements AutoCloseable {
         jars = lib;
     }
 
+    /** From now on, the clients of this node send this token. */
+    public void useToken(String value) {
+        token = value;
+    }
+
+    String token() {
+        return token;
+    }
+
     /** Configures the node to wait until it is added to a cluster, when it next starts with an empty data directory. */
     public void configureToJoin() {
         settings.put("cluster.members", "");
@@ -261,7 +271,7 @@ public final class Node implements AutoCloseable {
      */
     public NodeClient startHidden() {
         launch(true);
-        return new NodeClient(clientEndpoint(), TlsConfig.of(this));
+        return new NodeClient(clientEndpoint(), TlsConfig.of(this), this::token);
     }
 
     private void launch(boolean hide) {
@@ -297,7 +307,9 @@ public final class Node implements AutoCloseable {
 
     /** Opens a new client of this node, with TLS if the node uses it. */
     public NodeClient connect() {
-        return hidden ? NodeClient.refused(clientEndpoint()) : new NodeClient(clientEndpoint(), TlsConfig.of(this));
+        return hidden
+                ? NodeClient.refused(clientEndpoint())
+                : new NodeClient(clientEndpoint(), TlsConfig.of(this), this::token);
     }
 
     /** Whether the process is alive, even if paused. */

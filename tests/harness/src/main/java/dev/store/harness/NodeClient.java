@@ -20,12 +20,16 @@ import dev.store.api.v1.StatusResponse;
 import dev.store.api.v1.WatchGrpc;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
+import io.grpc.stub.MetadataUtils;
 import io.netty.channel.ChannelFactory;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -42,6 +46,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A gRPC client of exactly one node. It has no retries and no failover, so every response comes from that node. */
@@ -73,24 +78,30 @@ public final class NodeClient implements AutoCloseable {
 
     /** Connects to the node at this endpoint without TLS. */
     public NodeClient(String endpoint) {
-        this(endpoint, null);
+        this(endpoint, null, () -> "");
     }
 
     /**
      * Connects to the node at this endpoint.
      *
      * @param tls how to verify the node's certificate, or null for plaintext
+     * @param token the token of the next call, or an empty string for none
      */
-    NodeClient(String endpoint, @Nullable TlsConfig tls) {
-        this(endpoint, tls, NioSocketChannel::new);
+    NodeClient(String endpoint, @Nullable TlsConfig tls, Supplier<String> token) {
+        this(endpoint, tls, token, NioSocketChannel::new);
     }
 
-    private NodeClient(String endpoint, @Nullable TlsConfig tls, ChannelFactory<NioSocketChannel> sockets) {
+    private NodeClient(
+            String endpoint,
+            @Nullable TlsConfig tls,
+            Supplier<String> token,
+            ChannelFactory<NioSocketChannel> sockets) {
         NettyChannelBuilder builder = NettyChannelBuilder.forTarget(endpoint)
                 .eventLoopGroup(LOOPS)
                 .channelFactory(sockets)
                 .executor(CALLBACKS)
                 .maxInboundMessageSize(MESSAGE_BYTES)
+                .intercept(bearer(token))
                 .disableRetry();
         channel = (tls == null
                         ? builder.usePlaintext()
@@ -103,13 +114,29 @@ public final class NodeClient implements AutoCloseable {
      * client have an unknown outcome, and thousands of them make the linearizability checker time out.
      */
     static NodeClient refused(String endpoint) {
-        return new NodeClient(endpoint, null, () -> new NioSocketChannel() {
+        return new NodeClient(endpoint, null, () -> "", () -> new NioSocketChannel() {
             @Override
             protected boolean doConnect(SocketAddress remote, SocketAddress local) throws Exception {
                 doClose();
                 throw new ConnectException("the node is hidden");
             }
         });
+    }
+
+    private static ClientInterceptor bearer(Supplier<String> token) {
+        return new ClientInterceptor() {
+            @Override
+            public <Q, R> ClientCall<Q, R> interceptCall(
+                    MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+                String value = token.get();
+                if (value.isEmpty()) {
+                    return next.newCall(method, options);
+                }
+                Metadata headers = new Metadata();
+                headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + value);
+                return MetadataUtils.newAttachHeadersInterceptor(headers).interceptCall(method, options, next);
+            }
+        };
     }
 
     private static SslContext trusting(Path caBundle) {

@@ -18,6 +18,7 @@ import dev.store.harness.Distribution;
 import dev.store.harness.MemberHashes;
 import dev.store.harness.Node;
 import dev.store.harness.PeerProcess;
+import dev.store.harness.UpgradeLoadProcess;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,7 +49,6 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(1_800)
 @Tag("essential")
 class RollingUpgradeIT {
-    private static final int ROUNDS_PER_STEP = 5;
     private static final String HOLD = "cluster.max-feature-level";
     private static final int LOWEST_HOLD = 6;
     private static final int PREVIOUS_JAVA = 17;
@@ -69,15 +69,28 @@ class RollingUpgradeIT {
     }
 
     @Test
-    void allMembersAreUpgradedWithAHoldAndRolledBackAndUpgradedForGood() throws Exception {
-        cluster.nodes().forEach(node -> node.useJars(previous));
-        cluster.nodes().forEach(Node::start);
-        awaitReady();
-        cluster.nodes().forEach(node -> requireJava(node, previous));
-        Path stop = cluster.directory().resolve("stop");
-        try (PeerProcess load = startLoad(stop);
+    void aClusterFromTheInstallGuideIsUpgradedWithAHoldAndRolledBackAndUpgradedForGood() throws Exception {
+        try (GuideInstallation installation = new GuideInstallation(cluster)) {
+            cluster.nodes().forEach(node -> node.useJars(previous));
+            cluster.nodes().forEach(Node::start);
+            awaitReady();
+            cluster.nodes().forEach(node -> requireJava(node, previous));
+            installation.secure();
+
+            upgradeUnderLoad(installation.applicationEnvironment());
+
+            installation.verify();
+            MemberHashes.requireEqual(cluster, Await.TIMEOUT);
+            awaitReady();
+            requireCleanLogs();
+        }
+    }
+
+    private void upgradeUnderLoad(Map<String, String> application) throws IOException {
+        try (UpgradeLoadProcess load = new UpgradeLoadProcess(cluster.directory(), application);
                 StoreClient client = StoreClient.builder()
-                        .endpoints(cluster.endpoints())
+                        .environment(application)
+                        .login(GuideInstallation.ADMINISTRATOR, GuideInstallation.PASSWORD)
                         .timeout(Duration.ofMinutes(1))
                         .build()) {
             Writers writers = new Writers(client, "upgrade/");
@@ -87,10 +100,8 @@ class RollingUpgradeIT {
             } finally {
                 writers.stop();
             }
-            Files.createFile(stop);
-            Await.until(Await.TIMEOUT, "the final checks of the load", () -> !load.isAlive());
+            load.finish();
 
-            assertThat(load.log()).contains(UpgradeLoad.PASSED);
             assertThat(writers.failures).isEmpty();
             Set<String> lost = new TreeSet<>(writers.acknowledged);
             try (EntryStream entries = client.kv().stream(Keys.prefix("upgrade/"))) {
@@ -98,9 +109,6 @@ class RollingUpgradeIT {
             }
             assertThat(lost).isEmpty();
         }
-        MemberHashes.requireEqual(cluster, Await.TIMEOUT);
-        awaitReady();
-        requireCleanLogs();
     }
 
     @Test
@@ -158,7 +166,7 @@ class RollingUpgradeIT {
         MemberHashes.requireEqual(cluster, Await.TIMEOUT);
     }
 
-    private void upgrade(PeerProcess load) {
+    private void upgrade(UpgradeLoadProcess load) {
         awaitProgress(load);
         awaitLevel(previousLevel);
         Node first = cluster.followers().get(0);
@@ -190,13 +198,13 @@ class RollingUpgradeIT {
         awaitProgress(load);
     }
 
-    private void upgradeWithHold(Node node, PeerProcess load) {
+    private void upgradeWithHold(Node node, UpgradeLoadProcess load) {
         node.set(HOLD, Integer.toString(previousLevel));
         restart(node, current, load);
     }
 
     /** The previous release must open table files and a snapshot that this build has written. */
-    private void rollBack(Node node, PeerProcess load) {
+    private void rollBack(Node node, UpgradeLoadProcess load) {
         Set<Path> before = tableFiles(node);
         await("a new table file of " + node, () -> !before.containsAll(tableFiles(node)));
         awaitSnapshot(node, cluster.nodes());
@@ -204,7 +212,7 @@ class RollingUpgradeIT {
         restart(node, previous, load);
     }
 
-    private void leadAndSnapshot(Node node, PeerProcess load) {
+    private void leadAndSnapshot(Node node, UpgradeLoadProcess load) {
         lead(node, cluster.nodes());
         awaitProgress(load);
         awaitSnapshot(node, cluster.nodes());
@@ -242,12 +250,12 @@ class RollingUpgradeIT {
                 .output();
     }
 
-    private void restart(Node node, Path jars, PeerProcess load) {
+    private void restart(Node node, Path jars, UpgradeLoadProcess load) {
         assertThat(node.terminate(Await.TIMEOUT)).as(node.logTail(20)).isZero();
         start(node, jars, load);
     }
 
-    private void start(Node node, Path jars, PeerProcess load) {
+    private void start(Node node, Path jars, UpgradeLoadProcess load) {
         node.useJars(jars);
         node.start();
         awaitReady();
@@ -311,10 +319,8 @@ class RollingUpgradeIT {
     }
 
     /** Lets the load run for some rounds, and then compares the members' data. */
-    private void awaitProgress(PeerProcess load) {
-        long wanted = rounds(load) + ROUNDS_PER_STEP;
-        await("round " + wanted + " of the load", () -> !load.isAlive() || rounds(load) >= wanted);
-        assertThat(load.isAlive()).as(load.logTail()).isTrue();
+    private void awaitProgress(UpgradeLoadProcess load) {
+        load.awaitProgress(() -> cluster.nodes().forEach(Node::requireRunning));
         cluster.nodes().forEach(node -> await("heartbeats through " + node, () -> servesHeartbeats(node)));
         long revision = cluster.leader().client().awaitStatus().getHeader().getRevision();
         cluster.nodes().forEach(node -> cluster.awaitRevision(node, revision, Await.TIMEOUT));
@@ -358,29 +364,10 @@ class RollingUpgradeIT {
         });
     }
 
-    private static long rounds(PeerProcess load) {
-        return load.log().lines().filter(UpgradeLoad.ROUND::equals).count();
-    }
-
     private String logs() {
         return cluster.nodes().stream()
                 .map(node -> node.logTail(Integer.MAX_VALUE))
                 .collect(Collectors.joining("\n"));
-    }
-
-    /** The server's jars include the Java client. */
-    private PeerProcess startLoad(Path stop) {
-        List<String> command = PeerProcess.java(
-                "store-release", UpgradeLoad.class.getName(), List.of(cluster.endpoints(), stop.toString()));
-        int classPath = command.indexOf("-cp") + 1;
-        command.set(
-                classPath,
-                String.join(
-                        File.pathSeparator,
-                        command.get(classPath),
-                        Path.of("../harness/target/classes").toAbsolutePath().toString(),
-                        Path.of("target/test-classes").toAbsolutePath().toString()));
-        return PeerProcess.start(command, Map.of(), cluster.directory().resolve("load.log"));
     }
 
     /** Reads the level from the server's jars, which are not on this module's class path. */

@@ -1,4 +1,4 @@
-package dev.store.e2e.operations;
+package dev.store.harness;
 
 import dev.store.api.client.EntryStream;
 import dev.store.api.client.Keys;
@@ -20,7 +20,6 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.locks.HeldLock;
 import dev.store.api.locks.LockSpec;
-import dev.store.harness.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,10 +31,10 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The application that runs throughout {@link RollingUpgradeIT}, as a process with the previous release's client. It uses keys, a watch,
+ * The application that runs throughout an upgrade, as a process with the previous release's client. It uses keys, a watch,
  * leases, locks, configuration and services, and exits with 1 as soon as a call fails or a result is wrong.
  *
- * <p>The arguments are the endpoints, and a file whose creation ends the load.
+ * <p>The argument is a file whose creation ends the load. The environment configures the client.
  */
 final class UpgradeLoad implements WatchListener {
     /** The line that is printed after each round. */
@@ -61,10 +60,10 @@ final class UpgradeLoad implements WatchListener {
     public static void main(String[] arguments) {
         try {
             new UpgradeLoad(StoreClient.builder()
-                            .endpoints(arguments[0])
+                            .environment(System.getenv())
                             .timeout(TIMEOUT)
                             .build())
-                    .run(Path.of(arguments[1]));
+                    .run(Path.of(arguments[0]));
         } catch (InterruptedException | RuntimeException e) {
             e.printStackTrace();
             System.exit(1);
