@@ -153,7 +153,7 @@ class ChartOperationsIT {
     @Tag("long")
     void restartKeepsAChangedPasswordAndMode() throws IOException {
         try (ChartRelease release = new ChartRelease()) {
-            release.deploy("--set=replicas=1,initialMembers=1");
+            release.deploy("--set=replicas=1,initialMembers=1,settings.node.insecure-network=true");
             start(release, 0);
             release.asRoot(0, "store access mode off; echo battery staple | store user passwd root --password-stdin");
 

@@ -7,6 +7,7 @@ import dev.store.compat.clients.KubeApiServer;
 import dev.store.harness.Await;
 import dev.store.harness.Distribution;
 import dev.store.harness.ExternalCommand;
+import dev.store.harness.UpgradeLoadProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ final class ChartRelease implements AutoCloseable {
     private final String namespace = plane.createNamespace("chart");
     private final Path directory = Files.createTempDirectory(Path.of("target").toAbsolutePath(), "chart-");
     private final Map<Integer, ContainerProcess> members = new TreeMap<>();
+    private final Map<Integer, Manifest> pods = new TreeMap<>();
     private final Map<String, String> dns = new TreeMap<>(Map.of("localhost", "127.0.0.1"));
     private final List<ContainerProcess> started = new ArrayList<>();
 
@@ -75,10 +77,21 @@ final class ChartRelease implements AutoCloseable {
 
     /** Installs or upgrades the release. */
     void deploy(String... flags) {
+        deploy(Helm.CHART, Stream.of(flags));
+    }
+
+    /** Installs the release with the chart and the image of the previous release. */
+    void installPrevious(String... flags) throws IOException {
+        deploy(
+                PreviousRelease.in(directory).unpack(),
+                Stream.concat(Stream.of("--set=image.tag=" + PreviousRelease.TAG), Stream.of(flags)));
+    }
+
+    private void deploy(String chart, Stream<String> flags) {
         String tokens = "--set=serviceAccountTokens.keys=%s/openid/v1/jwks".formatted(api.url());
-        Stream<String> upgrade = Stream.of("upgrade", "--install", "store", Helm.CHART, "--reuse-values", tokens);
+        Stream<String> upgrade = Stream.of("upgrade", "--install", "store", chart, "--reuse-values", tokens);
         ContainerProcess.succeeded(
-                Helm.run(directory, Stream.concat(upgrade, Stream.of(flags)).toArray(String[]::new)));
+                Helm.run(directory, Stream.concat(upgrade, flags).toArray(String[]::new)));
     }
 
     /** Resolves the members of another release, and puts its CA and a token into the Secret {@code external}. */
@@ -99,7 +112,13 @@ final class ChartRelease implements AutoCloseable {
 
     /** Starts the pod that the StatefulSet controller has created, at a new address. */
     ContainerProcess startMember(int ordinal) throws IOException {
-        Manifest pod = Await.value(Await.TIMEOUT, "the pod store-" + ordinal, () -> updatedPod(ordinal));
+        pods.put(ordinal, Await.value(Await.TIMEOUT, "the pod store-" + ordinal, () -> updatedPod(ordinal)));
+        return restartContainer(ordinal);
+    }
+
+    /** Starts the member's last pod again, even if its template is outdated. It gets the current ConfigMaps and Secrets. */
+    ContainerProcess restartContainer(int ordinal) throws IOException {
+        Manifest pod = Objects.requireNonNull(pods.get(ordinal));
         ContainerProcess member = start(pod);
         members.put(ordinal, member);
         Manifest service = read("api/v1", "services/" + pod.text("spec.subdomain"));
@@ -110,6 +129,24 @@ final class ChartRelease implements AutoCloseable {
                 member.address());
         writeHosts();
         return member;
+    }
+
+    /** Starts an application that connects to the first three members, with the token of a service account. */
+    UpgradeLoadProcess startLoad(String serviceAccount) {
+        return new UpgradeLoadProcess(
+                directory,
+                Map.of(
+                        "STORE_ENDPOINTS",
+                        "%s:7400,%s:7400,%s:7400".formatted(host("store-0"), host("store-1"), host("store-2")),
+                        "STORE_CA",
+                        directory.resolve("ca.pem").toString(),
+                        "STORE_TOKEN",
+                        plane.token(namespace, serviceAccount, "store"),
+                        "JAVA_TOOL_OPTIONS",
+                        // The test moves all pods within the 30 s for which the JVM and gRPC would cache their
+                        // addresses.
+                        "-Dsun.net.inetaddr.ttl=2 -Dnetworkaddress.cache.ttl=2 -Djdk.net.hosts.file="
+                                + directory.resolve("hosts")));
     }
 
     /** Runs a script as the administrator in a member's pod. */

@@ -23,13 +23,13 @@ import java.util.stream.Stream;
 
 /**
  * A container of a pod, run as a plain process. The process has a mount namespace in which {@code /var} holds its volumes. It shares
- * the test's network namespace, so a loopback address of its own replaces {@code 0.0.0.0}.
+ * the test's network namespace, so an address of its own replaces {@code 0.0.0.0}.
  */
 final class ContainerProcess implements AutoCloseable {
     private static final AtomicInteger ADDRESSES = new AtomicInteger();
     private static final Pattern REFERENCE = Pattern.compile("\\$\\((\\w+)\\)");
 
-    private final String address = "127.34.0." + ADDRESSES.incrementAndGet();
+    private final String address = ControlPlane.POD_NETWORK + ADDRESSES.incrementAndGet();
     private final Map<String, String> environment = new HashMap<>();
     private final Manifest container;
     private final ExternalCommand inside;
@@ -50,6 +50,9 @@ final class ContainerProcess implements AutoCloseable {
         environment.put(
                 "JAVA_TOOL_OPTIONS",
                 "-XX:TieredStopAtLevel=1 -Djdk.net.hosts.file=" + directory.resolve("hosts") + " -Duser.home=" + root);
+        if (container.text("image").endsWith(":" + PreviousRelease.TAG)) {
+            environment.putAll(PreviousRelease.in(directory).environment());
+        }
         for (Manifest variable : container.list("env")) {
             environment.put(
                     variable.text("name"),
@@ -87,12 +90,16 @@ final class ContainerProcess implements AutoCloseable {
         return succeeded(tryExec(script));
     }
 
+    void requireRunning() {
+        if (!main.process().isAlive()) {
+            throw new HarnessException("the container has exited:\n" + log());
+        }
+    }
+
     /** Repeats a script until it succeeds. Fails if the container exits first. */
     void awaitSuccess(String script) {
         Await.until(Await.TIMEOUT, script + "; see " + main.output(), () -> {
-            if (!main.process().isAlive()) {
-                throw new HarnessException("the container has exited:\n" + log());
-            }
+            requireRunning();
             boolean done = tryExec(script).exitCode() == 0;
             if (!done) {
                 // Each attempt starts several processes.

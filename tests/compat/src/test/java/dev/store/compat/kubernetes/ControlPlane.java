@@ -8,6 +8,7 @@ import dev.store.harness.Await;
 import dev.store.harness.Cluster;
 import dev.store.harness.HarnessException;
 import dev.store.harness.PeerProcess;
+import dev.store.harness.Shell;
 import dev.store.harness.StoreCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * control plane, and each creates its own namespaces. The logs are kept in {@code target/control-plane-*}.
  */
 final class ControlPlane {
+    /** The prefix of the containers' addresses. A node treats them as a network, but they exist only in the tests' namespace. */
+    static final String POD_NETWORK = "10.35.0.";
+
     private static final String CONTROLLERS =
             "endpointslice,statefulset,deployment,replicaset,disruption,garbagecollector,namespace,serviceaccount";
 
@@ -39,6 +43,8 @@ final class ControlPlane {
 
     private ControlPlane() throws IOException, GeneralSecurityException {
         requireOnlyLoopback();
+        // On the loopback device, this makes every address of the subnet local.
+        Shell.run("ip", "address", "replace", POD_NETWORK + "254/24", "dev", "lo");
         directory = Files.createTempDirectory(
                 Files.createDirectories(Path.of("target").toAbsolutePath()), "control-plane-");
         Cluster storage = Cluster.create(1, Map.of());
