@@ -1652,6 +1652,9 @@ type Delete struct {
 	ReturnPrevious bool `protobuf:"varint,2,opt,name=return_previous,json=returnPrevious,proto3" json:"return_previous,omitempty"`
 	// Locks that must be held when the deletion is applied; see Txn.required_locks.
 	RequiredLocks []*LockGuard `protobuf:"bytes,3,rep,name=required_locks,json=requiredLocks,proto3" json:"required_locks,omitempty"`
+	// Allows an empty prefix, or a span with an empty start. Without it, these fail with INVALID_ARGUMENT, because they usually come
+	// from a variable that is not set. Such a deletion is audited.
+	All           bool `protobuf:"varint,4,opt,name=all,proto3" json:"all,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1705,6 +1708,13 @@ func (x *Delete) GetRequiredLocks() []*LockGuard {
 		return x.RequiredLocks
 	}
 	return nil
+}
+
+func (x *Delete) GetAll() bool {
+	if x != nil {
+		return x.All
+	}
+	return false
 }
 
 type DeleteResult struct {
@@ -2781,11 +2791,12 @@ const file_store_v1_kv_proto_rawDesc = "" +
 	"_operation\"l\n" +
 	"\vPutResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12+\n" +
-	"\x06result\x18\x02 \x01(\v2\x13.store.v1.PutResultR\x06result\"\x98\x01\n" +
+	"\x06result\x18\x02 \x01(\v2\x13.store.v1.PutResultR\x06result\"\xaa\x01\n" +
 	"\x06Delete\x12)\n" +
 	"\x04keys\x18\x01 \x01(\v2\x15.store.v1.KeySelectorR\x04keys\x12'\n" +
 	"\x0freturn_previous\x18\x02 \x01(\bR\x0ereturnPrevious\x12:\n" +
-	"\x0erequired_locks\x18\x03 \x03(\v2\x13.store.v1.LockGuardR\rrequiredLocks\"X\n" +
+	"\x0erequired_locks\x18\x03 \x03(\v2\x13.store.v1.LockGuardR\rrequiredLocks\x12\x10\n" +
+	"\x03all\x18\x04 \x01(\bR\x03all\"X\n" +
 	"\fDeleteResult\x12\x18\n" +
 	"\adeleted\x18\x01 \x01(\x03R\adeleted\x12.\n" +
 	"\bprevious\x18\x02 \x03(\v2\x12.store.v1.KeyValueR\bprevious\"\x9f\x01\n" +

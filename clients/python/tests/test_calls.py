@@ -12,7 +12,9 @@ def test_keys(client):
     assert client.get("é") is None
     revision = client.put("é", b"\0\xff")
     assert client.get("é") == ("é".encode(), b"\0\xff", 1, revision, revision, 0)
-    assert client.delete("", prefix=True) > revision
+    with fails("INVALID_ARGUMENT"):
+        client.delete("", prefix=True)
+    assert client.delete("é", prefix=True) > revision
     assert client.get("é") is None
 
 

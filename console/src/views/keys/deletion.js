@@ -188,10 +188,11 @@ async function survey(namespace, prefix) {
  */
 async function deleteAll(namespace, prefix, countedAt, onBatch) {
     const keys = { prefix: btoa(prefix) };
+    const all = prefix === "";
     /** @type {Sparse<Api<"Compare">>[]} */
     const compares = countedAt ? [{ keys, operator: "OPERATOR_LESS_OR_EQUAL", mod_revision: countedAt }] : [];
     try {
-        const { result } = await call("kv/txn", { namespace, txn: { compares, then: [{ delete: { keys } }] } });
+        const { result } = await call("kv/txn", { namespace, txn: { compares, then: [{ delete: { keys, all } }] } });
         return result?.succeeded ? Number(result.results[0].delete?.deleted) : undefined;
     } catch (failure) {
         if (!(failure instanceof ApiError && failure.reason === "TOO_LARGE")) throw failure;
@@ -199,7 +200,7 @@ async function deleteAll(namespace, prefix, countedAt, onBatch) {
     for (let deleted = 0; ; onBatch(deleted)) {
         const { next_start: end, keys: batch } = await call("kv/list", { namespace, prefix: keys.prefix });
         const selected = end ? { span: { start: entryOf(batch[0]).key, end } } : keys;
-        deleted += Number((await call("kv/delete", { namespace, delete: { keys: selected } })).result?.deleted);
+        deleted += Number((await call("kv/delete", { namespace, delete: { keys: selected, all } })).result?.deleted);
         if (!end) return deleted;
     }
 }

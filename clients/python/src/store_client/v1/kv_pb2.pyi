@@ -795,9 +795,14 @@ class Delete(_message.Message):
     KEYS_FIELD_NUMBER: _builtins.int
     RETURN_PREVIOUS_FIELD_NUMBER: _builtins.int
     REQUIRED_LOCKS_FIELD_NUMBER: _builtins.int
+    ALL_FIELD_NUMBER: _builtins.int
     return_previous: _builtins.bool
     """Returns the deleted entries. If they exceed 4 MiB, the request fails with RESOURCE_EXHAUSTED/RESULT_TOO_LARGE and
     nothing is deleted.
+    """
+    all: _builtins.bool
+    """Allows an empty prefix, or a span with an empty start. Without it, these fail with INVALID_ARGUMENT, because they usually come
+    from a variable that is not set. Such a deletion is audited.
     """
     @_builtins.property
     def keys(self) -> _common_pb2.KeySelector:
@@ -813,10 +818,11 @@ class Delete(_message.Message):
         keys: _common_pb2.KeySelector | None = ...,
         return_previous: _builtins.bool = ...,
         required_locks: _abc.Iterable[_common_pb2.LockGuard] | None = ...,
+        all: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["keys", b"keys"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["keys", b"keys", "required_locks", b"required_locks", "return_previous", b"return_previous"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all", b"all", "keys", b"keys", "required_locks", b"required_locks", "return_previous", b"return_previous"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

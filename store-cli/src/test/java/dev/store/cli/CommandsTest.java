@@ -159,6 +159,11 @@ class CommandsTest {
             CommandRun.against(member.endpoint()).run("put", "k", "v", "--lease", "7");
             CommandRun.against(member.endpoint()).run("put", "k", "--file", file.toString());
             CommandRun.against(member.endpoint()).withInput("typed\n").run("put", "k", "-");
+            assertThat(CommandRun.against(member.endpoint())
+                            .withInput("")
+                            .run("put", "k", "-")
+                            .err())
+                    .contains("the input is empty");
             CommandRun last = CommandRun.against(member.endpoint()).run("put", "k", "--", "-5");
 
             assertThat(last.out()).isEqualTo("revision 42\n");

@@ -12,7 +12,8 @@ public final class DeleteOp implements Op {
     }
 
     static DeleteOp of(Keys keys) {
-        return new DeleteOp(Delete.newBuilder().setKeys(keys.toProto()).build());
+        return new DeleteOp(
+                Delete.newBuilder().setKeys(keys.toProto()).setAll(keys.isAll()).build());
     }
 
     /** Also returns the deleted entries, which may total at most 4 MiB. */

@@ -8,7 +8,14 @@ import dev.store.api.v1.KeySpan;
 public final class Keys {
     private final KeySelector selector;
 
+    private final boolean all;
+
     private Keys(KeySelector selector) {
+        this(selector, false);
+    }
+
+    private Keys(KeySelector selector, boolean all) {
+        this.all = all;
         this.selector = selector;
     }
 
@@ -55,9 +62,13 @@ public final class Keys {
         return between(start, Bytes.EMPTY);
     }
 
-    /** Every key of the namespace. */
+    /** Every key of the namespace. A deletion accepts only this, and refuses an empty prefix or start. */
     public static Keys all() {
-        return prefix(Bytes.EMPTY);
+        return new Keys(prefix(Bytes.EMPTY).selector, true);
+    }
+
+    boolean isAll() {
+        return all;
     }
 
     /** Converts from the {@code store.v1} message. */
@@ -96,7 +107,7 @@ public final class Keys {
 
     @Override
     public boolean equals(Object other) {
-        return other instanceof Keys that && selector.equals(that.selector);
+        return other instanceof Keys that && selector.equals(that.selector) && all == that.all;
     }
 
     @Override

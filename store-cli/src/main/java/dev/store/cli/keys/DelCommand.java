@@ -72,6 +72,7 @@ public final class DelCommand extends CallCommand {
                 .setOperation(OperationIds.next())
                 .setDelete(Delete.newBuilder()
                         .setKeys(selector())
+                        .setAll(all)
                         .setReturnPrevious(previous)
                         .addAllRequiredLocks(RequiredLocks.parse(requiredLocks)))
                 .build();

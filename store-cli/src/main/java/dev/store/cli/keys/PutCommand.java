@@ -146,12 +146,17 @@ public final class PutCommand extends CallCommand {
         if (keepValue) {
             return ByteString.EMPTY;
         }
-        if (file != null) {
-            return Input.file(context, file, Limits.VALUE_BYTES);
+        if (file == null && !"-".equals(value)) {
+            return Input.bytes(String.valueOf(value));
         }
-        return "-".equals(value)
+        ByteString input = file == null
                 ? Input.standardInput(context, Limits.VALUE_BYTES)
-                : Input.bytes(String.valueOf(value));
+                : Input.file(context, file, Limits.VALUE_BYTES);
+        if (input.isEmpty()) {
+            throw new IllegalArgumentException(
+                    "value: the input is empty, as after a failed program (expected: content, or '' as VALUE to store an empty value)");
+        }
+        return input;
     }
 
     @Override

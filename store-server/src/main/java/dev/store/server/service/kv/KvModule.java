@@ -39,7 +39,12 @@ public final class KvModule implements ServerModule {
         RangeStreams ranges = new RangeStreams(
                 context.reads(), context.headers(), context.threads().timer(), Limits.STREAM_LIFE);
         ports.grpc()
-                .add(new KvService(context.replica(), context.reads(), context.headers(), ranges))
+                .add(new KvService(
+                        context.replica(),
+                        context.reads(),
+                        context.headers(),
+                        ranges,
+                        new WholeDeletions(context.authorizer()::recordAdminAction)))
                 .add(watches)
                 .add(new LeaseService(
                         context.replica(),

@@ -1,6 +1,7 @@
 package dev.store.server.service.kv;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import dev.store.api.Limits;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
@@ -44,6 +45,7 @@ import dev.store.server.core.grpc.UnaryResponses;
 import dev.store.server.core.read.CallDeadline;
 import dev.store.server.core.read.Reads;
 import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -71,8 +73,15 @@ public final class KvService implements BindableService {
     private final Reads reads;
     private final ResponseHeaders headers;
     private final RangeStreams streams;
+    private final WholeDeletions wholeDeletions;
 
-    public KvService(Replica replica, Reads reads, ResponseHeaders headers, RangeStreams streams) {
+    KvService(
+            Replica replica,
+            Reads reads,
+            ResponseHeaders headers,
+            RangeStreams streams,
+            WholeDeletions wholeDeletions) {
+        this.wholeDeletions = wholeDeletions;
         this.replica = replica;
         this.reads = reads;
         this.headers = headers;
@@ -180,7 +189,11 @@ public final class KvService implements BindableService {
 
     private CompletableFuture<DeleteResponse> delete(Caller caller, DeleteRequest request) {
         Requests.delete(request.getDelete());
-        return propose(caller.command().setDelete(request.getDelete()))
+        return propose(
+                        caller,
+                        KVGrpc.getDeleteMethod(),
+                        request,
+                        caller.command().setDelete(request.getDelete()))
                 .thenApply(result -> DeleteResponse.newBuilder()
                         .setHeader(headers.at(result.getRevision()))
                         .setResult(result.getDelete())
@@ -196,7 +209,7 @@ public final class KvService implements BindableService {
                     request.getRead(),
                     view -> txnResponse(view.revision(), view.readOnlyTxn(caller.namespace(), request.getTxn())));
         }
-        return propose(caller.command().setTxn(request.getTxn()))
+        return propose(caller, KVGrpc.getTxnMethod(), request, caller.command().setTxn(request.getTxn()))
                 .thenApply(result -> txnResponse(result.getRevision(), result.getTxn()));
     }
 
@@ -213,6 +226,11 @@ public final class KvService implements BindableService {
         return physical.thenApply(done -> CompactResponse.newBuilder()
                 .setHeader(headers.at(result.getRevision()))
                 .build());
+    }
+
+    private CompletableFuture<CommandResult> propose(
+            Caller caller, MethodDescriptor<?, ?> method, Message request, Command.Builder command) {
+        return wholeDeletions.guard(caller, method, request, command, () -> propose(command));
     }
 
     private CompletableFuture<CommandResult> propose(Command.Builder command) {

@@ -106,7 +106,7 @@ class RangeStreamExpiryTest {
         RangeStreams streams = new RangeStreams(reads, headers, timer, Limits.STREAM_LIFE);
         return NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addTransportFilter(Authorizer.open().transportFilter())
-                .addService(new KvService(replica, reads, headers, streams))
+                .addService(new KvService(replica, reads, headers, streams, new WholeDeletions((_, _, _, _) -> {})))
                 .build()
                 .start();
     }
