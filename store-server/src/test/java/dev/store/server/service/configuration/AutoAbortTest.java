@@ -221,4 +221,23 @@ class AutoAbortTest {
                 ErrorCode.INVALID_ARGUMENT,
                 () -> start(request("x").clearDraft().setKey(key(ENTRY)).setAutoAbort(1)));
     }
+
+    @Test
+    void theRejectionOfAnUnnamedPrincipalStopsThePromotionAndAbortsNothing() {
+        Node node = cluster.leader();
+        start(request("x").setAutoAbort(1).addRejectionsFrom("token:other"));
+        long started = node.revision();
+        ConfigEndGrayRequest end = ConfigEndGrayRequest.newBuilder()
+                .setNamespace(SHARED.namespace())
+                .setKey(key(ENTRY))
+                .build();
+
+        reject(node, "a", 1);
+        TestCluster.await("the record of the rejection", () -> node.revision() > started);
+
+        assertThat(refused(ErrorCode.UNSAFE_CHANGE, () -> config(node).promoteGray(end)))
+                .hasMessageContaining("does not name");
+        start(request("y"));
+        assertThat(config(node).promoteGray(end).getVersion()).isEqualTo(2);
+    }
 }

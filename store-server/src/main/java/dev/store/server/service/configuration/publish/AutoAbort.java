@@ -12,6 +12,7 @@ import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.OperationId;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
+import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigGrayRecord;
@@ -69,7 +70,8 @@ public final class AutoAbort {
     }
 
     /**
-     * Counts a rejection if it concerns a canary release that selects the instance and accepts its principal.
+     * Records a rejection if it concerns a canary release that selects the instance. It counts towards an abort only if the release
+     * accepts its principal.
      *
      * @param who the id of the instance, or its address if it has none
      */
@@ -81,15 +83,21 @@ public final class AutoAbort {
         if (state == null
                 || selected == null
                 || selected.number() != version
-                || !counts(record(state), principal)
                 || record(state).getRejectedByList().contains(who)) {
             return;
         }
-        Job created = new Job(release, who + ": " + failure);
+        boolean counts = counts(record(state), principal);
+        if (!counts && !record(state).getUncountedRejection().isEmpty()) {
+            return;
+        }
+        Job created = new Job(release);
         Job job;
         synchronized (this) {
             job = jobs.computeIfAbsent(release, key -> created);
-            if (job.instances.size() < Limits.CONFIG_AUTO_ABORT_INSTANCES) {
+            if (!counts) {
+                job.uncounted = who + " (as " + principal + ", which --rejections-from does not name)";
+            } else if (job.instances.size() < Limits.CONFIG_AUTO_ABORT_INSTANCES) {
+                job.firstFailure = job.instances.isEmpty() ? who + ": " + failure : job.firstFailure;
                 job.instances.add(who);
             }
         }
@@ -117,6 +125,20 @@ public final class AutoAbort {
                     ErrorCode.INVALID_ARGUMENT,
                     "with an automatic abort, every reader of the entry could abort the release under a borrowed instance id;"
                             + " name the application's user or token:NAME with --rejections-from");
+        }
+    }
+
+    /** Refuses a principal that cannot subscribe, because the release would then never abort. A provider's roles are not known here. */
+    static void requireReaders(ConfigContext context, EntryName name, List<String> principals) {
+        AccessTable table = context.authorizer().table();
+        for (String principal : principals) {
+            if (!principal.startsWith(AccessTable.PROVIDER_PREFIX)
+                    && !table.effectivePermissions(principal).allows(ConfigPermissions.readPermission(name))) {
+                throw ConfigRequests.invalid(
+                        "rejections_from",
+                        principal,
+                        "a user or token:NAME that may read the entry, as the application's `store whoami` shows it");
+            }
         }
     }
 
@@ -161,7 +183,10 @@ public final class AutoAbort {
     private final class Job {
         private final Release release;
         private final Caller caller;
-        private final String firstFailure;
+
+        // Written under the lock of the enclosing instance.
+        private volatile String firstFailure = "";
+        private volatile String uncounted = "";
 
         /** Guarded by the enclosing instance. */
         private final Set<String> instances = new LinkedHashSet<>();
@@ -177,10 +202,9 @@ public final class AutoAbort {
                 .setSequence(1)
                 .build();
 
-        Job(Release release, String firstFailure) {
+        Job(Release release) {
             this.release = release;
             this.caller = JOB.in(release.name.namespace());
-            this.firstFailure = firstFailure;
         }
 
         void run() {
@@ -231,7 +255,9 @@ public final class AutoAbort {
             ConfigGrayRecord record = record(state);
             Set<String> all = new LinkedHashSet<>(record.getRejectedByList());
             synchronized (AutoAbort.this) {
-                if (!all.addAll(instances)) {
+                if (!all.addAll(instances)
+                        && (uncounted.isEmpty()
+                                || !record.getUncountedRejection().isEmpty())) {
                     finish();
                     return CompletableFuture.completedFuture(true);
                 }
@@ -251,7 +277,11 @@ public final class AutoAbort {
             command.put(release.name.key(RecordKind.CONFIG), state.record());
             command.put(
                     release.name.key(RecordKind.CONFIG_GRAY),
-                    record.toBuilder().clearRejectedBy().addAllRejectedBy(all).build());
+                    record.toBuilder()
+                            .clearRejectedBy()
+                            .addAllRejectedBy(all)
+                            .setUncountedRejection(uncounted.isEmpty() ? record.getUncountedRejection() : uncounted)
+                            .build());
             return context.records().commit(command.build()).thenApply(result -> false);
         }
 

@@ -194,10 +194,11 @@ public final class CanaryChanges {
             }
             if (request.getRejectionsFromCount() > 0) {
                 context.rejectionsFrom().require("canary releases that count only some principals");
+                AutoAbort.requireReaders(context, name, request.getRejectionsFromList());
                 record.clearRejectionsFrom().addAllRejectionsFrom(request.getRejectionsFromList());
             }
             if (request.hasDraft()) {
-                AutoAbort.requirePrincipals(context, record.clearRejectedBy());
+                AutoAbort.requirePrincipals(context, record.clearRejectedBy().clearUncountedRejection());
             }
             return record;
         }
@@ -256,11 +257,13 @@ public final class CanaryChanges {
     private void checkWidening(Change change, ConfigGrayRecord release) {
         change.harms.add(
                 Harm.LOST_PROTECTION, context.validator().lostProtection(change.name, ReleaseStep.WIDEN_CANARY, null));
-        if (release.getRejectedByCount() > 0) {
+        String rejectors = release.getRejectedByCount() > 0
+                ? String.join(", ", HarmCheck.shortened(release.getRejectedByList()))
+                : release.getUncountedRejection();
+        if (!rejectors.isEmpty()) {
             change.harms.add(
                     Harm.REJECTED_VERSION,
-                    List.of("version " + release.getVersion() + " of " + change.name + " was rejected by "
-                            + String.join(", ", HarmCheck.shortened(release.getRejectedByList()))
+                    List.of("version " + release.getVersion() + " of " + change.name + " was rejected by " + rejectors
                             + ", and the change gives it to more subscribers"));
         }
     }
