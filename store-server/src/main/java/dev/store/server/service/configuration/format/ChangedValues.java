@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
 import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.MappingStartEvent;
 import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import tools.jackson.databind.JsonNode;
@@ -152,9 +153,11 @@ public final class ChangedValues {
     /** An open collection. Keys keep their spelling, so only its values matter. */
     private static final class Open {
         final boolean mapping;
+        final boolean inBraces;
         int nodes;
 
-        Open(boolean mapping) {
+        Open(boolean mapping, boolean inBraces) {
+            this.inBraces = inBraces;
             this.mapping = mapping;
         }
 
@@ -165,7 +168,7 @@ public final class ChangedValues {
     }
 
     private void scalars() {
-        Deque<Open> open = new ArrayDeque<>(List.of(new Open(false)));
+        Deque<Open> open = new ArrayDeque<>(List.of(new Open(false, false)));
         String key = "";
         for (Event event : new Parse(YamlContent.SETTINGS).parseString(text)) {
             switch (event.getEventId()) {
@@ -179,6 +182,10 @@ public final class ChangedValues {
                         add(
                                 line,
                                 "YAML reads a value that begins with !, & or # as a tag, an anchor or a comment, so it will not arrive as written; put it in quotes");
+                    } else if (secret && scalar.isPlain() && scalar.getValue().isEmpty() && open.element().inBraces) {
+                        add(
+                                line,
+                                "YAML reads a value in braces as a mapping, so it will not arrive as written; put it in quotes");
                     } else if (scalar.isPlain() && !isExplicit(scalar) && changes(key, scalar.getValue())) {
                         add(line, advice(scalar.getValue()));
                     } else if (secret && scalar.isPlain() && isBeforeComment(scalar)) {
@@ -188,7 +195,9 @@ public final class ChangedValues {
                 case Alias -> open.element().advance();
                 case MappingStart, SequenceStart -> {
                     open.element().advance();
-                    open.push(new Open(event.getEventId() == Event.ID.MappingStart));
+                    open.push(new Open(
+                            event instanceof MappingStartEvent,
+                            event instanceof MappingStartEvent start && start.isFlow()));
                 }
                 case MappingEnd, SequenceEnd -> open.pop();
                 default -> {

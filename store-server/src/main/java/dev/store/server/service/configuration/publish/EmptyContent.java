@@ -8,13 +8,19 @@ import dev.store.server.service.configuration.state.EntryState;
 import dev.store.server.service.configuration.state.EntryVersion;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Detects a version that takes all values from its subscribers, as the output of a failed program does. */
 final class EmptyContent {
     /** The serialized forms of a document without values. */
-    private static final Set<String> DOCUMENTS = Set.of("", "{}", "[]", "null", "~");
+    private static final Set<String> DOCUMENTS = Set.of("", "{}", "[]", "null", "~", "\"\"", "''");
+
+    /** A key without a value, as {@code "password: $UNSET"} gives. */
+    private static final Pattern EMPTY_KEY = Pattern.compile("(?:export )?[\\w.\"-]++ *+[:=] *+(?:\"\"|'')?,?");
+
+    private static final Pattern SECTION = Pattern.compile("\\[[\\w. -]++]");
 
     /** None of these forms can have more lines. */
     private static final int MAX_LINES = 2;
@@ -55,6 +61,9 @@ final class EmptyContent {
     private static boolean isWithoutValue(ConfigType type, String line) {
         return line.isEmpty()
                 || line.startsWith("#")
+                || EMPTY_KEY.matcher(line).matches()
+                || ((type == ConfigType.CONFIG_TYPE_INI || type == ConfigType.CONFIG_TYPE_TOML)
+                        && SECTION.matcher(line).matches())
                 || (type == ConfigType.CONFIG_TYPE_PROPERTIES && line.startsWith("!"))
                 || (type == ConfigType.CONFIG_TYPE_INI && line.startsWith(";"))
                 || (type == ConfigType.CONFIG_TYPE_YAML && (line.equals("---") || line.equals("...")));

@@ -159,7 +159,7 @@ public final class ReferenceCheck {
             }
             if (!added.isEmpty() && warnings.size() < MAX_WARNINGS) {
                 warnings.add(name + " may not resolve: a new reference was not checked, because you may not read its"
-                        + " target; ask for the action read on it");
+                        + " target; ask for the action read on it, or write $${ if it is no reference");
             }
         });
         return warnings;

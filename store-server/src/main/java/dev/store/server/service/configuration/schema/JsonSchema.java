@@ -31,12 +31,14 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
 
 /**
  * A compiled JSON Schema. References must point inside the schema, so no file or URL is ever read. Patterns use RE2,
  * which runs in linear time. Compiling and each validation have a {@link WorkBudget}.
  */
 public final class JsonSchema {
+    private static final String TOO_DEEP = "references, patterns or formats recurse too deeply";
     private static final Set<String> REFERENCES = Set.of("$ref", "$dynamicRef", "$recursiveRef");
     private static final RegularExpressionFactory RE2 = JsonSchema::pattern;
 
@@ -106,10 +108,17 @@ public final class JsonSchema {
             }
             Schema schema = registry.getSchema(node);
             schema.initializeValidators();
-            return new JsonSchema(schema, hasFixedTargets(node));
+            boolean hasFixedTargets = hasFixedTargets(node);
+            if (isNew) {
+                // A reference that leads only to itself overflows the stack for any content.
+                var _ = BoundedEvaluation.violations(schema, JsonNodeFactory.instance.objectNode(), hasFixedTargets);
+            }
+            return new JsonSchema(schema, hasFixedTargets);
         } catch (StoreException e) {
             throw e;
-        } catch (RuntimeException | StackOverflowError e) {
+        } catch (StackOverflowError e) {
+            throw malformed(": " + TOO_DEEP + " (expected: fewer levels)");
+        } catch (RuntimeException e) {
             throw malformed(": " + ConfigRequests.abbreviate(String.valueOf(e.getMessage()))
                     + " (expected: a schema of " + version.getDialectId() + " whose references resolve within it)");
         }
@@ -136,8 +145,12 @@ public final class JsonSchema {
     private List<Violation> evaluate(JsonNode content) {
         try {
             return BoundedEvaluation.violations(schema, content, hasFixedTargets);
-        } catch (RuntimeException | StackOverflowError e) {
-            return List.of(new Violation("", "the schema cannot be evaluated: " + e));
+        } catch (StackOverflowError e) {
+            return List.of(new Violation("", "the schema cannot be evaluated: " + TOO_DEEP));
+        } catch (RuntimeException e) {
+            return List.of(new Violation(
+                    "",
+                    "the schema cannot be evaluated: " + ConfigRequests.abbreviate(String.valueOf(e.getMessage()))));
         }
     }
 

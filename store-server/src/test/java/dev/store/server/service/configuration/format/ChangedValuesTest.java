@@ -53,7 +53,7 @@ class ChangedValuesTest {
 
     @Test
     void aSecretThatBeginsWithAYamlIndicatorIsReported() {
-        for (String value : List.of("!Xy9abc", "!Xy9 abc", "&Xy9abc", "#Xy9abc")) {
+        for (String value : List.of("!Xy9abc", "!Xy9 abc", "&Xy9abc", "#Xy9abc", "{Xy9abc}")) {
             assertThat(warnings("a", "\uFEFFa: 🔑🔑\r\nnone:\r\npw: " + value + "\r\n", true))
                     .singleElement()
                     .asString()

@@ -87,6 +87,9 @@ class HarmfulWritesTest extends ReferringNode {
         for (ConfigDraft.Builder draft : List.of(
                 yaml(ENTRY, "---\n# nothing\n"),
                 yaml(DB, "\n"),
+                yaml(DB, "db:\n  token: \n  user: \"\""),
+                typed(ENTRY, ConfigType.CONFIG_TYPE_JSON, "{\n  \"max\": \"\"\n}"),
+                typed(ENTRY, ConfigType.CONFIG_TYPE_TOML, "[limits]"),
                 text(ENTRY, " \n"),
                 typed(ENTRY, ConfigType.CONFIG_TYPE_JSON, "{\n}"),
                 typed(ENTRY, ConfigType.CONFIG_TYPE_JSON, "null"),
@@ -199,6 +202,11 @@ class HarmfulWritesTest extends ReferringNode {
 
         assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> config("root").startGray(automatic.build())))
                 .hasMessageContaining("--rejections-from");
+        for (String unknown : List.of("carol", "token:typo")) {
+            var request = automatic.clone().addRejectionsFrom(unknown).build();
+            assertThat(refused(ErrorCode.INVALID_ARGUMENT, () -> config("root").startGray(request)))
+                    .hasMessageContaining(unknown);
+        }
         config("root").startGray(automatic.addRejectionsFrom("token:carol").build());
         assertThat(config("root").startGray(canary("3")).getVersion()).isEqualTo(2);
     }

@@ -2,6 +2,7 @@ package dev.store.server.service.configuration.schema;
 
 import static dev.store.server.testing.ConfigMessages.refused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
@@ -104,5 +105,13 @@ class SchemaBudgetTest {
                 .hasMessageContaining("compiling it needs more than");
         assertThat(JsonSchema.compileStored(schema).violations(tree("{'k0':'a'}")))
                 .hasSize(1);
+    }
+
+    @Test
+    void aSchemaThatRefersOnlyToItselfIsRefusedInPlainWords() throws Exception {
+        assertThatThrownBy(() -> JsonSchema.compile(text("{'$ref':'#'}"))).hasMessageContaining("recurse too deeply");
+        assertThat(violations("{'properties':{'a':{'$ref':'#/properties/a'}}}", "{'a':1}"))
+                .singleElement()
+                .satisfies(violation -> assertThat(violation.reason()).contains("recurse too deeply"));
     }
 }

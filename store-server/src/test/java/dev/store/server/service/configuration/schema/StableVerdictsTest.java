@@ -17,7 +17,7 @@ class StableVerdictsTest {
     /** The schema is a YAML flow mapping without its braces, and the content is YAML. */
     private static boolean accepts(String schema, String content) {
         String json = yaml("{" + schema + "}").toString();
-        return JsonSchema.compile(ByteString.copyFromUtf8(json))
+        return JsonSchema.compileStored(ByteString.copyFromUtf8(json))
                 .violations(yaml(content))
                 .isEmpty();
     }
