@@ -301,6 +301,10 @@ public final class StoreServer implements AutoCloseable {
         return context.clock();
     }
 
+    ReadPool readPool() {
+        return reads;
+    }
+
     /** The node's replica. */
     public Replica replica() {
         return replica;

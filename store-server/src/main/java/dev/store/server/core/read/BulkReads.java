@@ -60,10 +60,10 @@ public final class BulkReads {
         });
     }
 
-    /** Computes on the work pool, as {@link Reads#compute} does. */
-    public <T> CompletableFuture<T> compute(Caller caller, ReadOptions options, Function<KeyspaceView, T> work) {
-
-        return read(task -> reads.pool().work().submit(caller, task), options, work);
+    /** Computes on one of the work pools. */
+    public <T> CompletableFuture<T> compute(
+            Function<ReadPool, WorkPool> pool, Caller caller, ReadOptions options, Function<KeyspaceView, T> work) {
+        return read(task -> pool.apply(reads.pool()).submit(caller, task), options, work);
     }
 
     private <T> void evaluate(Pool<T> pool, Supplier<T> evaluation, long endNanos, CompletableFuture<T> response) {

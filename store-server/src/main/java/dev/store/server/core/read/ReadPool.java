@@ -4,6 +4,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.NamedThreads;
 import dev.store.server.core.concurrent.FatalErrors;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -22,6 +23,8 @@ public final class ReadPool implements AutoCloseable {
     private final AtomicInteger waiting = new AtomicInteger();
     private final int queue;
     private final WorkPool work;
+    private final WorkPool searches;
+    private final WorkPool resolutions;
 
     /**
      * Starts the pool.
@@ -33,6 +36,8 @@ public final class ReadPool implements AutoCloseable {
         this.queue = queue;
         threads = threads("store-read", count);
         work = new WorkPool("store-work", count, queue);
+        searches = new WorkPool("store-search", Math.max(1, count / 2), queue);
+        resolutions = new WorkPool("store-resolve", count, queue);
     }
 
     static ThreadPoolExecutor threads(String name, int count) {
@@ -42,9 +47,19 @@ public final class ReadPool implements AutoCloseable {
         return threads;
     }
 
-    /** The separate threads for computations whose cost the input decides. */
+    /** The separate threads for the checks of writes, whose cost the input decides. */
     public WorkPool work() {
         return work;
+    }
+
+    /** The threads for searches, diffs and filters, which any reader can make slow. They delay neither writes nor applications. */
+    public WorkPool searches() {
+        return searches;
+    }
+
+    /** The threads that resolve and convert entries for applications. */
+    public WorkPool resolutions() {
+        return resolutions;
     }
 
     /** Runs a read. Fails immediately with {@code OVERLOADED} if the queue is full. */
@@ -77,7 +92,7 @@ public final class ReadPool implements AutoCloseable {
 
     @Override
     public void close() {
-        work.close();
+        List.of(work, searches, resolutions).forEach(WorkPool::close);
         stop(threads);
     }
 

@@ -24,6 +24,7 @@ import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.core.canary.CanaryCandidate;
 import dev.store.server.core.read.BulkReads;
+import dev.store.server.core.read.ReadPool;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.JsonCache;
 import dev.store.server.service.configuration.format.LineDiff;
@@ -134,7 +135,7 @@ final class ConfigReads {
                     .build();
         };
         return request.getResolve() || request.getWithJson()
-                ? bulk.compute(caller, request.getRead(), read)
+                ? bulk.compute(ReadPool::resolutions, caller, request.getRead(), read)
                 : bulk.read(request.getRead(), read);
     }
 
@@ -230,7 +231,7 @@ final class ConfigReads {
 
     CompletableFuture<ConfigSearchResponse> search(Caller caller, ConfigSearchRequest request) {
         String namespace = caller.namespace();
-        return bulk.compute(caller, request.getRead(), view -> {
+        return bulk.compute(ReadPool::searches, caller, request.getRead(), view -> {
             ContentSearch search = new ContentSearch(request, System::nanoTime);
             ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
             PermissionSet permissions = context.authorizer().permissions(caller);
@@ -293,7 +294,10 @@ final class ConfigReads {
             throw ConfigRequests.invalid("to_version", String.valueOf(request.getToVersion()), "0 when content is set");
         }
         return bulk.compute(
-                caller, request.getRead(), view -> diff(caller, request, name, new ConfigKeyspaceReader(view)));
+                ReadPool::searches,
+                caller,
+                request.getRead(),
+                view -> diff(caller, request, name, new ConfigKeyspaceReader(view)));
     }
 
     private ConfigDiffResponse diff(

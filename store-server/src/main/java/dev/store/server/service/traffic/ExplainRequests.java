@@ -41,12 +41,12 @@ final class ExplainRequests {
         }
     }
 
-    /** Computes an explanation on the work pool, from views that are up to date. */
+    /** Computes an explanation on the pool for searches, from views that are up to date. */
     static <T> CompletableFuture<T> compute(Records records, Caller caller, LongFunction<T> explainAt) {
         return records.fresh(ReadOptions.getDefaultInstance())
                 .thenCompose(revision -> records.reads()
                         .pool()
-                        .work()
+                        .searches()
                         .submit(
                                 caller,
                                 () -> WorkBudget.limit(

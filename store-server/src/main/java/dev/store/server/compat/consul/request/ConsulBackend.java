@@ -109,7 +109,7 @@ public final class ConsulBackend {
         Caller client = Caller.anonymous(request.callerAddress(), Caller.STORE)
                 .in(request.namespace())
                 .until(request.context().log()::isComplete);
-        return request.onEventLoop(context.reads().pool().work().submit(client, work));
+        return request.onEventLoop(context.reads().pool().searches().submit(client, work));
     }
 
     /** The namespace of a request, never empty; fails if it is not a valid name. */

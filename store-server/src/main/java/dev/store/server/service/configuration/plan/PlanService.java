@@ -11,6 +11,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.HeapScale;
 import dev.store.server.core.quota.Quotas;
 import dev.store.server.core.read.BulkReads;
+import dev.store.server.core.read.ReadPool;
 import dev.store.server.core.read.WorkPool;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.request.ConfigRequests;
@@ -98,7 +99,8 @@ public final class PlanService implements AutoCloseable {
             throw new StoreException(
                     ErrorCode.VERSION_CONFLICT, "the namespace has changed while the plan was read; plan again");
         }
-        return bulk.compute(caller, LOCAL, view -> plan.page(request.getOffset(), new ConfigKeyspaceReader(view)));
+        return bulk.compute(
+                ReadPool::work, caller, LOCAL, view -> plan.page(request.getOffset(), new ConfigKeyspaceReader(view)));
     }
 
     /** Forgets the sources of clients that are gone. Call it periodically. */

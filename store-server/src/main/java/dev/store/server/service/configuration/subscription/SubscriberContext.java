@@ -96,7 +96,7 @@ public record SubscriberContext(
                 .open(serializable(revision))
                 .thenCompose(view -> records.reads()
                         .pool()
-                        .work()
+                        .resolutions()
                         .submitForStream(
                                 caller,
                                 () -> read.apply(
