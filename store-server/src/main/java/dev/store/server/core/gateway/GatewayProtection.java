@@ -49,6 +49,7 @@ final class GatewayProtection {
                 lost.add("jwt is no longer required to reach the service " + service);
             }
         });
+        lost.addAll(publicRewrites(before, after));
         Set<String> headers = EffectiveRoute.claimHeaders(before);
         headers.removeAll(EffectiveRoute.claimHeaders(after));
         headers.forEach(header -> lost.add(header + " no longer carries a claim, so clients can set it"));
@@ -58,6 +59,31 @@ final class GatewayProtection {
                 lost.add("keys are fetched from " + url + " without TLS, so others on the network could forge tokens"));
         lost.addAll(PolicyProtection.lostTargetTls(targets(before), targets(after)));
         return List.copyOf(lost);
+    }
+
+    /** A public route that rewrites its path can reach the paths of a service that other routes protect. */
+    private static List<String> publicRewrites(GatewaySpec before, GatewaySpec after) {
+        List<EffectiveRoute> routes = EffectiveRoute.of(before);
+        Set<String> guarded = routes.stream()
+                .filter(GatewayProtection::needsToken)
+                .flatMap(GatewayProtection::services)
+                .collect(Collectors.toSet());
+        Set<List<String>> known =
+                routes.stream().flatMap(GatewayProtection::publicRewrites).collect(Collectors.toSet());
+        return EffectiveRoute.of(after).stream()
+                .flatMap(GatewayProtection::publicRewrites)
+                .filter(rewrite -> guarded.contains(rewrite.getFirst()) && !known.contains(rewrite))
+                .map(rewrite -> "requests without jwt are rewritten to " + rewrite.getLast() + " of the service "
+                        + rewrite.getFirst() + ", which other routes protect")
+                .toList();
+    }
+
+    /** The pairs of a service and a new path; none if the route needs a token. */
+    private static Stream<List<String>> publicRewrites(EffectiveRoute route) {
+        String path = route.route().getRewrite().getPath();
+        return path.isEmpty() || needsToken(route)
+                ? Stream.empty()
+                : services(route).map(service -> List.of(service, path));
     }
 
     private static Set<String> plaintextKeyUrls(GatewaySpec spec) {
@@ -120,15 +146,19 @@ final class GatewayProtection {
     private static Map<String, Boolean> needsTokenByService(GatewaySpec spec) {
         Map<String, Boolean> services = new TreeMap<>();
         for (EffectiveRoute effective : EffectiveRoute.of(spec)) {
-            GatewayRoute route = effective.route();
-            String prefix = route.getNamespace().isEmpty() ? "" : route.getNamespace() + "/";
-            Stream.concat(
-                            route.getTargetsList().stream().map(TrafficTarget::getService),
-                            Stream.of(route.getMirror().getService()))
-                    .filter(service -> !service.isEmpty())
-                    .forEach(service -> services.merge(prefix + service, needsToken(effective), Boolean::logicalAnd));
+            services(effective).forEach(service -> services.merge(service, needsToken(effective), Boolean::logicalAnd));
         }
         return services;
+    }
+
+    private static Stream<String> services(EffectiveRoute effective) {
+        GatewayRoute route = effective.route();
+        String prefix = route.getNamespace().isEmpty() ? "" : route.getNamespace() + "/";
+        return Stream.concat(
+                        route.getTargetsList().stream().map(TrafficTarget::getService),
+                        Stream.of(route.getMirror().getService()))
+                .filter(service -> !service.isEmpty())
+                .map(service -> prefix + service);
     }
 
     private static boolean needsToken(EffectiveRoute route) {

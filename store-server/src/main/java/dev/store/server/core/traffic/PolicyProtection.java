@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Finds the protection that one version of a traffic policy has and another lacks. */
 public final class PolicyProtection {
@@ -25,6 +27,11 @@ public final class PolicyProtection {
             lost.add("authorization is only observed, so its rules deny no call");
         } else if (CallerRules.isEnforced(before) && !allowsAll(before) && allowsAll(after)) {
             lost.add("authorization allows every call of every caller that has a certificate");
+        } else if (CallerRules.isEnforced(before)) {
+            openRules(after)
+                    .filter(rule -> openRules(before).noneMatch(old -> covers(old, rule)))
+                    .forEach(rule -> lost.add("authorization." + rule.name()
+                            + " allows further calls of every caller that has a certificate"));
         }
         if (CallerRules.isEnforced(before) && CallerRules.isEnforced(after)) {
             after.getHealthPathsList().stream()
@@ -68,9 +75,25 @@ public final class PolicyProtection {
     }
 
     private static boolean allowsAll(TrafficPolicy policy) {
-        return CallerRules.of(policy).stream()
-                .anyMatch(rule -> rule.identities().contains(CallerRules.ANY)
-                        && rule.methods().isEmpty()
-                        && (!rule.hasPaths() || rule.prefixes().contains("/")));
+        return openRules(policy).anyMatch(rule -> rule.methods().isEmpty() && hasAllPaths(rule));
+    }
+
+    private static Stream<CallerRules.Rule> openRules(TrafficPolicy policy) {
+        return CallerRules.of(policy).stream().filter(rule -> rule.identities().contains(CallerRules.ANY));
+    }
+
+    private static boolean hasAllPaths(CallerRules.Rule rule) {
+        return !rule.hasPaths() || rule.prefixes().contains("/");
+    }
+
+    /** Whether a rule matches every method and path that another one matches. */
+    private static boolean covers(CallerRules.Rule wide, CallerRules.Rule narrow) {
+        Predicate<String> isBelow = path -> wide.prefixes().stream().anyMatch(path::startsWith);
+        return (wide.methods().isEmpty()
+                        || (!narrow.methods().isEmpty() && wide.methods().containsAll(narrow.methods())))
+                && (hasAllPaths(wide)
+                        || (narrow.hasPaths()
+                                && narrow.paths().stream().allMatch(isBelow.or(wide.paths()::contains))
+                                && narrow.prefixes().stream().allMatch(isBelow)));
     }
 }

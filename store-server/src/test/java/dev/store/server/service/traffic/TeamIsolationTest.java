@@ -385,6 +385,7 @@ class TeamIsolationTest extends OneNode {
             /blog/admin}    | /blog/admin, methods: [POST]}       | route hosts[0].routes[3]
             /blog/admin}    | /other}                             | route hosts[0].routes[3]
             jwt: none       | jwt: none, mirror: {service: ledger} | reach the service ledger
+            jwt: none       | jwt: none, rewrite: {path: /blog/admin} | rewritten to /blog/admin of the service blog
             X-User          | x-name                              | x-user no longer carries a claim
             https}          | https}, {port: 80}                      | tls is no longer required
             """)
@@ -393,6 +394,17 @@ class TeamIsolationTest extends OneNode {
         assertThat(owner.publish(EDGE, GATEWAY + "  - {match: {path: /health}, jwt: none, response: {}}"))
                 .isEmpty();
         assertWarns(warning, team -> team.publish(EDGE, GATEWAY.replace(before, after)));
+    }
+
+    @Test
+    void aRuleForEveryCallerMayOnlyBecomeNarrower() {
+        String rule = "{tls: {mode: mutual}, authorization: {allow: [{from: %s, methods: %s, paths: ['%s']}]}}";
+        owner.publish(LEDGER, rule.formatted("pay", "[GET, PUT]", "/books/*"));
+        assertWarns("further calls", team -> team.publish(LEDGER, rule.formatted("'*'", "[GET, PUT]", "/books/*")));
+        assertThat(owner.publish(LEDGER, rule.formatted("'*'", "[GET]", "/books/1")))
+                .isEmpty();
+        assertWarns("further calls", team -> team.publish(LEDGER, rule.formatted("'*'", "[GET]", "/books/2")));
+        assertWarns("further calls", team -> team.publish(LEDGER, rule.formatted("'*'", "[PUT]", "/books/2")));
     }
 
     @Test
