@@ -58,7 +58,7 @@ public record ConsulRequest(
     /** Fails if the request is meant for another datacenter, admin partition or peer cluster. */
     public void requireThisCluster() {
         if (remoteRegion().isEmpty()) {
-            requireDatacenter("dc", params.text("dc"));
+            requireDatacenter("dc", namedDatacenter());
         }
         requireDefaultPartition(params.text("partition"));
         requireDefaultPartition(context.request().headers().get("x-consul-partition", ""));
@@ -67,9 +67,14 @@ public record ConsulRequest(
         }
     }
 
+    /** The datacenter that the request names; empty if it names none. Consul accepts two names for the parameter. */
+    public String namedDatacenter() {
+        return params.text(params.text("dc").isEmpty() ? "datacenter" : "dc");
+    }
+
     /** The linked region whose services the request reads; empty if it is about this cluster. */
     String remoteRegion() {
-        String named = params.text("dc").toLowerCase(Locale.ROOT);
+        String named = namedDatacenter().toLowerCase(Locale.ROOT);
         return backend.linkedRegions().contains(named)
                         && method == HttpMethod.GET
                         && SERVICE_READ.matcher(context.path()).lookingAt()

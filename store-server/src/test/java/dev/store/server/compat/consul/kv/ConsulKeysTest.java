@@ -377,6 +377,7 @@ class ConsulKeysTest extends OneNode {
         assertThat(txn(List.of(op("set", "").replace("}}", ",\"Namespace\":\"other\"}}")))
                         .body())
                 .startsWith("Namespace");
+        assertThat(consul.put(key + "?datacenter=staging", "1").body()).startsWith("No path to datacenter");
         assertThat(consul.put(key + "?dc=staging", "1").body()).startsWith("No path to datacenter");
         assertThat(consul.get(key + "?dc=dc1&partition=default").status()).isEqualTo(404);
     }
