@@ -14,6 +14,10 @@ final class DnsMetrics {
         byCode.computeIfAbsent(code, first -> new LongAdder()).increment();
     }
 
+    boolean hasRefused() {
+        return byCode.containsKey(Rcode.REFUSED);
+    }
+
     void measure(MetricsCollector metrics) {
         byCode.forEach((code, count) -> metrics.counter(
                 "store_dns_queries", "DNS queries, by response code.", count.sum(), "code", Rcode.string(code)));

@@ -1,6 +1,9 @@
 package dev.store.server.compat.dns;
 
+import dev.store.api.v1.AccessMode;
 import dev.store.raft.NamedThreads;
+import dev.store.raft.access.AccessTable;
+import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
@@ -12,8 +15,10 @@ import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +42,7 @@ public final class DnsModule implements ServerModule {
     private final ExecutorService thread = Executors.newSingleThreadExecutor(new NamedThreads("store-dns"));
 
     private volatile @Nullable DnsPort port;
+    private volatile Supplier<AccessTable> access = AccessTable::empty;
 
     public DnsModule(ServiceDirectory services, RegionView regions) {
         this.regions = regions;
@@ -49,6 +55,7 @@ public final class DnsModule implements ServerModule {
         if (settings.listen().isEmpty()) {
             return;
         }
+        access = context.authorizer()::table;
         DnsNameLookup names = new DnsNameLookup(
                 services,
                 regions,
@@ -70,6 +77,20 @@ public final class DnsModule implements ServerModule {
             }
             LOG.info("DNS is disabled: {} (set dns.listen to another address, or to \"\")", e.getMessage());
         }
+    }
+
+    /** A grant to {@code anonymous} looks as if it covered DNS, and a DNS client shows no reason for a refusal. */
+    @Override
+    public List<String> problems() {
+        AccessTable table = access.get();
+        return metrics.hasRefused()
+                        && table.mode() == AccessMode.ACCESS_MODE_ENFORCE
+                        && !table.rolesOf(AccessTable.ANONYMOUS).isEmpty()
+                        && !table.users().containsKey(Authorizer.DNS_USER)
+                ? List.of(
+                        "DNS queries are refused, because the roles of anonymous do not apply to them; run `store user add "
+                                + Authorizer.DNS_USER + " --no-password --role ROLE`")
+                : List.of();
     }
 
     @Override

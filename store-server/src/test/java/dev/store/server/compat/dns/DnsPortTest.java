@@ -13,8 +13,10 @@ import dev.store.api.v1.Grant;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.LoginRequest;
+import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.RegisterRequest;
+import dev.store.api.v1.StatusRequest;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
@@ -66,6 +68,10 @@ class DnsPortTest {
             TestAccessControl permissions = TestAccessControl.enforce(node);
             permissions.user("anonymous", "reader");
             assertThat(query(port, false).getRcode()).isEqualTo(Rcode.REFUSED);
+            assertThat(MaintenanceGrpc.newBlockingStub(permissions.as("root"))
+                            .status(StatusRequest.getDefaultInstance())
+                            .getProblemsList())
+                    .anyMatch(problem -> problem.contains("store user add " + Authorizer.DNS_USER));
 
             assertTheGrantOpensOnlyDns(permissions, node, port);
             assertOnlyReadableServicesShow(permissions, port);
