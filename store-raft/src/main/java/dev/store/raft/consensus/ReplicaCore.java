@@ -124,7 +124,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         this.damage = new DamageMonitor(this, dependencies.fatal());
         this.disk = new DiskSpace(options.dataDirectory());
         StartChecks.openFiles(options, snapshots);
-        EmptyStart emptyStart = new EmptyStart(options, dependencies.members(), dependencies.fatal()::restart);
+        EmptyStart emptyStart = dependencies.emptyStart(options);
         OwnFounding founding = emptyStart.beforeRatis(snapshots.latest());
 
         this.machine = new StoreStateMachine(snapshots, newLiveDirectories(), holder, applied, this);

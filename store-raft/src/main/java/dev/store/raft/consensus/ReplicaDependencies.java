@@ -1,6 +1,8 @@
 package dev.store.raft.consensus;
 
 import dev.store.raft.MemberClients;
+import dev.store.raft.ReplicaOptions;
+import dev.store.raft.consensus.membership.EmptyStart;
 import dev.store.raft.consensus.snapshot.StateFormat;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.Keyspace;
@@ -12,6 +14,8 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * The dependencies that the server gives to a replica.
@@ -23,6 +27,7 @@ import java.time.Clock;
  * @param clock the wall clock that timestamps proposals
  * @param fatal is called when this member must shut down, or has found damage
  * @param repair what this member needs to find and repair damage
+ * @param earlierCluster the evidence outside the members that this cluster has existed, such as its backup; it may block
  * @param version the version of the program, for status responses
  */
 public record ReplicaDependencies(
@@ -33,7 +38,12 @@ public record ReplicaDependencies(
         Clock clock,
         DamageHandler fatal,
         Repair repair,
+        Supplier<Optional<String>> earlierCluster,
         String version) {
+
+    EmptyStart emptyStart(ReplicaOptions options) {
+        return new EmptyStart(options, members, earlierCluster, fatal::restart);
+    }
 
     /**
      * The server's part in finding and repairing damage.

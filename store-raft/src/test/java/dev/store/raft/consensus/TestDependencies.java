@@ -15,6 +15,7 @@ import dev.store.raft.watch.Watcher;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntSupplier;
 
@@ -75,6 +76,7 @@ final class TestDependencies {
                 Clock.systemUTC(),
                 handler,
                 new ReplicaDependencies.Repair(stored ? ROCKS : new MapFormat(), () -> () -> {}),
+                Optional::empty,
                 "test");
     }
 

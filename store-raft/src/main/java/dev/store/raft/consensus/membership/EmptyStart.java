@@ -26,12 +26,14 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,10 +63,12 @@ public final class EmptyStart {
 
     private final ReplicaOptions options;
     private final MemberClients members;
+    private final Supplier<Optional<String>> earlierCluster;
     private final Consumer<String> restart;
 
     // Used by the starting thread, and then by the one thread that polls.
     private Verdict verdict = Verdict.FOUNDER;
+    private Optional<String> veto = Optional.empty();
     private long queriedAtNanos;
     private long noClusterSeenAtNanos;
 
@@ -74,7 +78,12 @@ public final class EmptyStart {
     /**
      * @param restart closes and reopens the replica; receives the reason
      */
-    public EmptyStart(ReplicaOptions options, MemberClients members, Consumer<String> restart) {
+    public EmptyStart(
+            ReplicaOptions options,
+            MemberClients members,
+            Supplier<Optional<String>> earlierCluster,
+            Consumer<String> restart) {
+        this.earlierCluster = earlierCluster;
         this.options = options;
         this.members = members;
         this.restart = restart;
@@ -91,6 +100,11 @@ public final class EmptyStart {
                         .anyMatch(EmptyStart::hasEntries)) {
             return founding;
         }
+        veto = switch (options.founding().mode()) {
+            case NEVER -> Optional.of("cluster.founding is never");
+            case ALL -> earlierCluster.get();
+            case MAJORITY -> Optional.empty();
+        };
         verdict = options.initialMembers().size() == 1 ? decideAlone() : queryMembers();
         noClusterSeenAtNanos = System.nanoTime();
         if (verdict == Verdict.REPLACEMENT) {
@@ -118,11 +132,10 @@ public final class EmptyStart {
         if (FoundingFile.exists(options.dataDirectory())) {
             return Verdict.REPLACEMENT;
         }
-        if (options.founding().mode() == FoundingPolicy.Mode.NEVER) {
-            throw new ReplicaException(
-                    "data directory " + options.dataDirectory() + ": empty, and cluster.founding is never."
-                            + " Check that node.data is correct and mounted, restore a backup, or set cluster.join: true to join a"
-                            + " running cluster");
+        if (veto.isPresent()) {
+            throw new ReplicaException("data directory " + options.dataDirectory() + ": empty, and " + veto.get()
+                    + ". Check that node.data is correct and mounted, restore a backup, or set cluster.join: true to join a"
+                    + " running cluster");
         }
         long startedAtNanos = System.nanoTime();
         while (queryMembers() == Verdict.NO_CLUSTER_SEEN) {
@@ -145,7 +158,7 @@ public final class EmptyStart {
     }
 
     private boolean neverFounds() {
-        return options.founding().mode() == FoundingPolicy.Mode.NEVER || FoundingFile.exists(options.dataDirectory());
+        return veto.isPresent() || FoundingFile.exists(options.dataDirectory());
     }
 
     private void updateObstacle(List<String> unresponsive) {
@@ -154,7 +167,7 @@ public final class EmptyStart {
             reason = "this node has no data and waits for the existing cluster. It founds no new one, because "
                     + (FoundingFile.exists(options.dataDirectory())
                             ? "its data directory has belonged to a cluster"
-                            : "cluster.founding is never");
+                            : veto.orElseThrow());
         } else if (options.founding().mode() == FoundingPolicy.Mode.ALL && !unresponsive.isEmpty()) {
             reason = "this node has no data, and founds no cluster until these nodes respond that they have none either"
                     + " (cluster.founding is all): " + String.join(", ", unresponsive)

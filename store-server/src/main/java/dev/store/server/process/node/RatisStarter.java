@@ -32,6 +32,7 @@ import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.process.runtime.OutOfMemoryWatchdog;
 import dev.store.server.process.runtime.ServerVersion;
 import dev.store.server.process.runtime.StartFailure;
+import dev.store.server.service.backup.Backups;
 import dev.store.server.settings.InitialMember;
 import dev.store.server.settings.ServerSettings;
 import java.nio.file.Path;
@@ -86,6 +87,7 @@ public final class RatisStarter implements ReplicaStarter {
                 new ReplicaDependencies.Repair(
                         new RocksFormat(library),
                         () -> CallbackPort.open(settings.client().listen(), members)),
+                () -> Backups.evidenceOf(settings.cluster().name(), settings.backup()),
                 ServerVersion.current());
         try {
             return RatisReplica.open(options(settings), dependencies);

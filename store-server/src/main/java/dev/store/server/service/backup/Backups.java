@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -53,6 +54,20 @@ public final class Backups {
                 new Envelope(settings.keyFile(), allowUnencrypted),
                 BackupClock.SYSTEM,
                 progress);
+    }
+
+    /** Says why a cluster of this name is not new, if its backup shows that. A target that cannot be read shows nothing. */
+    public static Optional<String> evidenceOf(String cluster, BackupSettings settings) {
+        try {
+            return !settings.isEnabled()
+                            || Histories.of(Target.of(settings), cluster).isEmpty()
+                    ? Optional.empty()
+                    : Optional.of("backup.target has a backup of a cluster named \"" + cluster
+                            + "\" (a new cluster needs another cluster.name or backup.target)");
+        } catch (BackupException | IOException e) {
+            // The backup reports the failure once the cluster runs.
+            return Optional.empty();
+        }
     }
 
     Backups(BackupSettings settings, Target target, Envelope envelope, BackupClock clock, Progress progress) {

@@ -1,6 +1,7 @@
 package dev.store.server.service.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.api.client.StoreClient;
 import dev.store.api.files.MasterKeyFile;
@@ -289,5 +290,19 @@ class ContinuousBackupTest {
             write(client, 3, 1).join();
         }
         assertThat(restored(3).entries()).isEqualTo(3);
+    }
+
+    @Test
+    void anEmptyNodeFoundsNoClusterBesideTheBackupOfItsName() throws IOException {
+        try (TestCluster _ = TestCluster.start(directory.resolve("first"), 1, settings)) {
+            awaitWindow(_ -> true);
+        }
+
+        assertThatThrownBy(() -> TestCluster.start(directory.resolve("unmounted"), 1, settings))
+                .hasMessageContaining("has a backup of a cluster named");
+        settings.put("cluster.name", "other");
+        try (TestCluster _ = TestCluster.start(directory.resolve("other"), 1, settings)) {
+            awaitWindow(window -> window.history().startsWith("other/"));
+        }
     }
 }
