@@ -216,6 +216,7 @@ class QuotasTest extends OneNode {
                 .delete(DeleteRequest.newBuilder()
                         .setNamespace(namespace())
                         .setDelete(Delete.newBuilder()
+                                .setAll(prefix.isEmpty())
                                 .setKeys(KeySelector.newBuilder().setPrefix(ByteString.copyFromUtf8(prefix))))
                         .build());
     }
