@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -72,6 +73,8 @@ class NetworkExposureTest {
     @CsvSource({
         "http://login.test/keys, true",
         "http://192.0.2.1:80, true",
+        "http://localhost:private@login.test/private, true",
+        "http://user:private@127.0.0.1/keys, false",
         "https://login.test/keys, false",
         "http://localhost/keys, false",
         "http://[::1]:80/keys, false"
@@ -85,11 +88,9 @@ class NetworkExposureTest {
                 Map.of("access.providers", providers),
                 Map.of("access.jwt-keys", url, "access.jwt-issuer", "http://name.test", "access.jwt-audience", "a"),
                 Map.of("tracing.endpoint", url, "tracing.headers", "headers.txt"))) {
-            assertThat(NetworkExposure.of(settings("off", used))
-                            .plaintextRefusal()
-                            .isPresent())
-                    .as("%s", used)
-                    .isEqualTo(refused);
+            Optional<String> refusal = NetworkExposure.of(settings("off", used)).plaintextRefusal();
+            assertThat(refusal.isPresent()).as("%s", used).isEqualTo(refused);
+            assertThat(refusal.orElse("")).doesNotContain("private");
         }
     }
 

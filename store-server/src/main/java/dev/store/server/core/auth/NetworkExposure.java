@@ -27,7 +27,7 @@ public final class NetworkExposure {
 
     private static final String OPT_OUT = "On a trusted network, or while you migrate, set node.insecure-network: true";
 
-    private static final Pattern HTTP_HOST = Pattern.compile("(?i)^http://(\\[[^]]*]|[^:/]*)");
+    private static final Pattern HTTP_HOST = Pattern.compile("(?i)^http://(?:[^/?#]*@)?(\\[[^]]*]|[^:/?#]*)");
 
     /** The settings, with their values, of the ports that the rule covers. */
     private final List<String> ports;
@@ -83,7 +83,11 @@ public final class NetworkExposure {
             settings.tracing().endpoint().ifPresent(urls::add);
         }
         return urls.stream()
-                .filter(url -> HTTP_HOST.matcher(url).results().anyMatch(host -> !Plaintext.isLoopback(host.group(1))))
+                .flatMap(url -> HTTP_HOST.matcher(url).results())
+                .map(match -> match.group(1))
+                .filter(host -> !Plaintext.isLoopback(host))
+                // The other parts of a URL can hold credentials.
+                .map(host -> "http://" + host)
                 .toList();
     }
 
