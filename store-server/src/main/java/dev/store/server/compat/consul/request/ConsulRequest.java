@@ -55,10 +55,16 @@ public record ConsulRequest(
         return parameter.isEmpty() ? context.request().headers().get("x-consul-namespace", "") : parameter;
     }
 
-    /** Fails if the request is meant for another datacenter, admin partition or peer cluster. */
+    /** Fails if the request is meant for another datacenter, admin partition or peer cluster, or writes to an empty namespace. */
     public void requireThisCluster() {
         if (remoteRegion().isEmpty()) {
             requireDatacenter("dc", namedDatacenter());
+        }
+        if (method != HttpMethod.GET
+                && namespace().isEmpty()
+                && (params.has("ns") || context.request().headers().contains("x-consul-namespace"))) {
+            throw ConsulException.badRequest(
+                    "ns: empty, so the write would go to the namespace default; name it, or leave it out");
         }
         requireDefaultPartition(params.text("partition"));
         requireDefaultPartition(context.request().headers().get("x-consul-partition", ""));

@@ -378,6 +378,7 @@ class ConsulKeysTest extends OneNode {
                         .body())
                 .startsWith("Namespace");
         assertThat(consul.put(key + "?datacenter=staging", "1").body()).startsWith("No path to datacenter");
+        assertThat(consul.put(key + "?ns=", "1").body()).startsWith("ns: empty");
         assertThat(consul.put(key + "?dc=staging", "1").body()).startsWith("No path to datacenter");
         assertThat(consul.get(key + "?dc=dc1&partition=default").status()).isEqualTo(404);
     }
