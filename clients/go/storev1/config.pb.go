@@ -5643,7 +5643,7 @@ type ConfigGray struct {
 	// The instances that have rejected the version, by id, or by address if they have no id. Without `auto_abort`, only
 	// the first ones are recorded.
 	RejectedBy []string `protobuf:"bytes,9,rep,name=rejected_by,json=rejectedBy,proto3" json:"rejected_by,omitempty"`
-	// Only the rejections of these principals are recorded; empty means all. While access control is enforced, a release
+	// Only the rejections of these principals are in `rejected_by`; empty means all. While access control is enforced, a release
 	// without principals does not abort by itself.
 	RejectionsFrom []string `protobuf:"bytes,10,rep,name=rejections_from,json=rejectionsFrom,proto3" json:"rejections_from,omitempty"`
 	unknownFields  protoimpl.UnknownFields
@@ -5770,7 +5770,7 @@ type ConfigStartGrayRequest struct {
 	// Aborts the release once this many of the selected instances have rejected the version, 1 to 100; 0 means never.
 	// Needs a draft. If absent, an active canary release keeps its setting.
 	AutoAbort *int32 `protobuf:"varint,10,opt,name=auto_abort,json=autoAbort,proto3,oneof" json:"auto_abort,omitempty"`
-	// Records and counts only the rejections of these principals, such as `token:pay`; at most 100. Needs a draft. If
+	// Counts only the rejections of these readers of the entry for an abort, such as `token:pay`; at most 100. Needs a draft. If
 	// empty, an active canary release keeps its setting, and a new one counts every principal that may read the entry.
 	// While access control is enforced, `auto_abort` needs at least one principal.
 	RejectionsFrom []string `protobuf:"bytes,11,rep,name=rejections_from,json=rejectionsFrom,proto3" json:"rejections_from,omitempty"`

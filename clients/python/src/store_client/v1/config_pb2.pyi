@@ -2949,7 +2949,7 @@ class ConfigGray(_message.Message):
 
     @_builtins.property
     def rejections_from(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Only the rejections of these principals are recorded; empty means all. While access control is enforced, a release
+        """Only the rejections of these principals are in `rejected_by`; empty means all. While access control is enforced, a release
         without principals does not abort by itself.
         """
 
@@ -3026,7 +3026,7 @@ class ConfigStartGrayRequest(_message.Message):
 
     @_builtins.property
     def rejections_from(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
-        """Records and counts only the rejections of these principals, such as `token:pay`; at most 100. Needs a draft. If
+        """Counts only the rejections of these readers of the entry for an abort, such as `token:pay`; at most 100. Needs a draft. If
         empty, an active canary release keeps its setting, and a new one counts every principal that may read the entry.
         While access control is enforced, `auto_abort` needs at least one principal.
         """

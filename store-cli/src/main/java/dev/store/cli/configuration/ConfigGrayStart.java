@@ -60,7 +60,7 @@ final class ConfigGrayStart extends ConfigGrayChange {
             names = "--rejections-from",
             paramLabel = "PRINCIPAL",
             order = 22,
-            description = "Count only the rejections of this user or token:NAME; may be repeated."
+            description = "Abort only on the rejections of this user or token:NAME; may be repeated."
                     + " Default: the setting of the active canary release, else every reader."
                     + " An automatic abort needs it while access control is enforced.")
     List<String> rejectionsFrom = new ArrayList<>();

@@ -37,7 +37,7 @@ public final class ReadPool implements AutoCloseable {
         threads = threads("store-read", count);
         work = new WorkPool("store-work", count, queue);
         searches = new WorkPool("store-search", Math.max(1, count / 2), queue);
-        resolutions = new WorkPool("store-resolve", count, queue);
+        resolutions = new WorkPool("store-placeholders", count, queue);
     }
 
     static ThreadPoolExecutor threads(String name, int count) {
