@@ -62,7 +62,7 @@ public final class Keys {
         return between(start, Bytes.EMPTY);
     }
 
-    /** Every key of the namespace. A deletion accepts only this, and refuses an empty prefix or start. */
+    /** Every key of the namespace. Use this to delete all keys, because a deletion refuses an empty prefix or start. */
     public static Keys all() {
         return new Keys(prefix(Bytes.EMPTY).selector, true);
     }

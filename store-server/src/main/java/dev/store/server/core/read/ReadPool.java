@@ -52,7 +52,7 @@ public final class ReadPool implements AutoCloseable {
         return work;
     }
 
-    /** The threads for searches, diffs and filters, which any reader can make slow. They delay neither writes nor applications. */
+    /** The threads for searches, diffs and filters, which any reader can make slow. They delay neither writes nor resolved reads. */
     public WorkPool searches() {
         return searches;
     }

@@ -184,8 +184,10 @@ public final class AutoAbort {
         private final Release release;
         private final Caller caller;
 
-        // Written under the lock of the enclosing instance.
+        /** The first rejection that counts for an abort, with its error. Written under the lock of the enclosing instance. */
         private volatile String firstFailure = "";
+
+        /** An instance whose principal the release does not name; empty if there is none. Written under the same lock. */
         private volatile String uncounted = "";
 
         /** Guarded by the enclosing instance. */
