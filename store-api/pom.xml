@@ -121,6 +121,11 @@
             <excludes>
               <exclude>dev.store.api.v1</exclude>
               <exclude>@dev.store.api.Internal</exclude>
+              <!-- Breaking changes that CHANGELOG.md lists. -->
+              <exclude>dev.store.api.Limits#SERVICE_WATCHES</exclude>
+              <exclude>dev.store.api.Limits#CONFIG_SUBSCRIPTIONS_PER_MEMBER</exclude>
+              <exclude>dev.store.api.Limits#TRAFFIC_WATCHES</exclude>
+              <exclude>dev.store.api.Limits#LOGINS_PER_FLEET</exclude>
             </excludes>
             <ignoreMissingClasses>true</ignoreMissingClasses>
             <onlyModified>true</onlyModified>

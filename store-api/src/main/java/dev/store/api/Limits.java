@@ -145,14 +145,6 @@ public final class Limits {
     /** Most instances in one heartbeat message. */
     public static final int HEARTBEAT_INSTANCES = 1_000;
 
-    /**
-     * The former limit on the service watches of one member.
-     *
-     * @deprecated only the member's memory limits them
-     */
-    @Deprecated
-    public static final int SERVICE_WATCHES = 100_000;
-
     /** Most services that a watcher reports as already known when it resumes. */
     public static final int SERVICE_WATCH_KNOWN = 10_000;
 
@@ -238,14 +230,6 @@ public final class Limits {
 
     /** Most changes queued for a subscriber. Beyond that, the subscriber skips to the current state. */
     public static final int CONFIG_SUBSCRIBER_QUEUE = 1_024;
-
-    /**
-     * The former limit on the configuration subscriptions of one member.
-     *
-     * @deprecated only the member's memory limits them
-     */
-    @Deprecated
-    public static final int CONFIG_SUBSCRIPTIONS_PER_MEMBER = 50_000;
 
     /** Most instance ids in a canary rule. */
     public static final int CONFIG_RULE_INSTANCES = 1_000;
@@ -357,14 +341,6 @@ public final class Limits {
     /** Most services that one watch of traffic policies names. */
     public static final int TRAFFIC_WATCH_SERVICES = 1_000;
 
-    /**
-     * The former limit on the traffic policy watches of one member.
-     *
-     * @deprecated only the member's memory limits them
-     */
-    @Deprecated
-    public static final int TRAFFIC_WATCHES = 50_000;
-
     /** Most bytes of a gateway, encoded. */
     public static final int GATEWAY_BYTES = 256 * 1024;
 
@@ -457,14 +433,6 @@ public final class Limits {
 
     /** Most live logins of a user from one interface and IP address. */
     public static final int LOGINS_PER_USER = 100;
-
-    /**
-     * The former limit on the live logins of a user from all addresses.
-     *
-     * @deprecated a user can add logins until the cluster has half of {@link #LOGINS}
-     */
-    @Deprecated
-    public static final int LOGINS_PER_FLEET = 10_000;
 
     /** Most live logins of a cluster, for each 512 MiB of heap. */
     public static final int LOGINS = 100_000;

@@ -55,9 +55,7 @@ final class VersionCommand extends CallCommand {
         context.println("client " + client() + " (Java " + System.getProperty("java.version") + ") commit " + commit());
         for (Map.Entry<String, StatusResponse> member : members.entrySet()) {
             StatusResponse status = member.getValue();
-            // Members before 0.2.0 do not report a commit.
-            String commit = status.getCommit().isEmpty() ? "" : " commit " + status.getCommit();
-            context.println("member " + member.getKey() + " " + status.getVersion() + commit);
+            context.println("member " + member.getKey() + " " + status.getVersion() + " commit " + status.getCommit());
         }
         return ExitCode.OK;
     }

@@ -1,7 +1,5 @@
 package dev.store.raft;
 
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.StatusResponse;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
@@ -75,8 +73,6 @@ public interface MemberCalls {
     /** Any member: returns the rolling state hashes at recently applied indexes. */
     CompletableFuture<StateHashes> stateHashes();
 
-    /** Any member: records the caller's health report, and returns its own. Members of older versions have none. */
-    default CompletableFuture<HealthReport> exchangeHealth(HealthReport caller) {
-        return CompletableFuture.failedFuture(new StoreException(ErrorCode.UNIMPLEMENTED, "no health report"));
-    }
+    /** Any member: records the caller's health report, and returns its own. */
+    CompletableFuture<HealthReport> exchangeHealth(HealthReport caller);
 }

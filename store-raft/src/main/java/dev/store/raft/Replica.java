@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.keyspace.ClusterIncarnation;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
@@ -80,11 +79,6 @@ public interface Replica extends AutoCloseable {
 
     /** The highest {@link dev.store.raft.keyspace.FeatureLevel} that all members are known to support. */
     int featureLevel();
-
-    /** The highest feature level that this member agrees to. */
-    default int maxFeatureLevel() {
-        return FeatureLevel.NEWEST;
-    }
 
     /**
      * Registers an admission check that runs before a command is proposed on this member, including the commands of

@@ -153,15 +153,10 @@ public record ReplicaOptions(
      *
      * @param joinerResponse how long a new member may be unresponsive before the leader stops adding it; at least three
      *     election timeouts are used
-     * @param addedByName how long a node must be added by its name before it adopts the name as its Raft id. Ratis briefly
-     *     treats an existing member as one that is being added after it restarts the member's appender
      * @param noLeaderReport how long there must be no leader before it is reported, because an election takes a moment
-     * @param featureLevelPoll the interval at which the leader asks the members for their feature levels
      */
-    public record Waits(
-            Duration joinerResponse, Duration addedByName, Duration noLeaderReport, Duration featureLevelPoll) {
-        public static final Waits DEFAULT =
-                new Waits(Duration.ofSeconds(10), Duration.ofSeconds(8), Duration.ofSeconds(5), Duration.ofSeconds(1));
+    public record Waits(Duration joinerResponse, Duration noLeaderReport) {
+        public static final Waits DEFAULT = new Waits(Duration.ofSeconds(10), Duration.ofSeconds(5));
     }
 
     /**

@@ -213,11 +213,9 @@ public final class StoreServer implements AutoCloseable {
         threads.every(Duration.ofSeconds(1), "cut off", leaderLoss);
     }
 
-    /** Starts a node, like {@link #start(ServerSettings, FatalHandler, List)}. */
-    @SuppressWarnings("deprecation") // The signature is released.
-    public static StoreServer start(ServerSettings settings, FatalHandler fatal, dev.store.server.face.Face... more)
-            throws IOException {
-        return start(settings, fatal, List.of(more));
+    /** Starts a node with the built-in modules. */
+    public static StoreServer start(ServerSettings settings, FatalHandler fatal) throws IOException {
+        return start(settings, fatal, List.of());
     }
 
     /**

@@ -3,15 +3,11 @@ package dev.store.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.GetRequest;
-import dev.store.api.v1.Put;
-import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.SetAccessModeRequest;
 import dev.store.raft.access.AccessTable;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.compat.etcd.v3.AuthDisableRequest;
 import dev.store.server.compat.etcd.v3.AuthGrpc;
 import dev.store.server.core.auth.NetworkExposure;
@@ -127,13 +123,7 @@ class NetworkExposureTest {
         Map<String, String> exposed = Map.of("dns.listen", "0.0.0.0:0");
         try (TestCluster cluster = TestCluster.start(directory, 3, Map.of())) {
             Node member = cluster.follower();
-            TestCluster.await("the newest feature level", () -> {
-                member.kv()
-                        .put(PutRequest.newBuilder()
-                                .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8("k")))
-                                .build());
-                return member.server().replica().featureLevel() == FeatureLevel.NEWEST;
-            });
+
             member.stop();
             cluster.restart(member, exposed);
 

@@ -81,8 +81,6 @@ public final class EmbeddedStore implements AutoCloseable {
             store.createNodes(size, settings);
             store.nodes.forEach(node -> node.server.start());
             store.awaitRunningNodes("become ready", IsolatedNode::isReady);
-            // Otherwise the first second of a test would run with the behavior of an older version.
-            store.awaitRunningNodes("activate its newest feature level", IsolatedNode::activateFeatures);
             store.requireNoFailure();
             return store;
         } catch (RuntimeException | Error e) {

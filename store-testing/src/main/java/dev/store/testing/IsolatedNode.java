@@ -52,10 +52,6 @@ final class IsolatedNode {
         return Boolean.TRUE.equals(query("isReady"));
     }
 
-    boolean activateFeatures() {
-        return Boolean.TRUE.equals(query("activateFeatures"));
-    }
-
     boolean isLeader() {
         return Boolean.TRUE.equals(query("isLeader"));
     }

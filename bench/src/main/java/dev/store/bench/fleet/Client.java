@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The connections of one application. For every system, it selects members and retries calls as Store's Java client does: it
  * stays with a member until a call fails there, avoids that member for a growing time, and takes the next one in its own random order.
- * After an {@link Outage}, it waits for the first member that it reaches. The released client does not wait, and chooses at random.
+ * After an {@link Outage}, it waits for the first member that it reaches.
  */
 final class Client implements Call.Factory {
     private static final Backoff PENALTY = Backoff.of(Duration.ofMillis(100), Duration.ofSeconds(5));
@@ -33,8 +33,6 @@ final class Client implements Call.Factory {
             Comparator.comparingLong(member -> member.avoidUntilNanos);
     static final Backoff RESUBSCRIBE = Backoff.of(Duration.ofMillis(50), Duration.ofSeconds(2));
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
-
-    final boolean released;
 
     private final Generator generator;
     private final String address;
@@ -76,13 +74,11 @@ final class Client implements Call.Factory {
      * @param first the number of the member to start with, modulo the number of members
      */
     Client(Generator generator, String address, int first, @Nullable String token) {
-        this(generator, address, first, token, false, new Effort());
+        this(generator, address, first, token, new Effort());
     }
 
-    /** @param released whether it acts as the Java client of commit 6bd8500a */
-    Client(Generator generator, String address, int first, @Nullable String token, boolean released, Effort effort) {
+    Client(Generator generator, String address, int first, @Nullable String token, Effort effort) {
         this.effort = effort;
-        this.released = released;
         this.generator = generator;
         this.address = address;
         this.token = token;
@@ -100,9 +96,7 @@ final class Client implements Call.Factory {
                     .limit(members.size())
                     .filter(member -> !member.isAvoided())
                     .toList();
-            current = usable.isEmpty()
-                    ? Collections.min(members, BY_END_OF_PENALTY)
-                    : usable.get(released ? ThreadLocalRandom.current().nextInt(usable.size()) : 0);
+            current = usable.isEmpty() ? Collections.min(members, BY_END_OF_PENALTY) : usable.getFirst();
         }
         return current;
     }
@@ -159,9 +153,7 @@ final class Client implements Call.Factory {
         if (error.code().retryable() && !member.isAvoided()) {
             member.avoidUntilNanos = System.nanoTime() + PENALTY.pauseNanos(member.failures++);
             // Move now. By the next attempt, the penalty may be over, and the client would try a dead member again.
-            if (!released) {
-                pick();
-            }
+            pick();
         }
         report(error);
         onFailure.accept(error);
@@ -211,7 +203,7 @@ final class Client implements Call.Factory {
             MethodDescriptor<?, ?> method,
             Call.Receiver receiver,
             Consumer<StoreException> onFailure) {
-        if (released || tried.size() >= members.size()) {
+        if (tried.size() >= members.size()) {
             tried.clear();
         }
         pick();
@@ -238,7 +230,7 @@ final class Client implements Call.Factory {
             connection = new GrpcConnection(generator, token);
             connect(connection, grpcConnections, member, generator.grpcTls);
             member.grpc = connection;
-            if (!released && outage.startsWait(member, members, System.nanoTime())) {
+            if (outage.startsWait(member, members, System.nanoTime())) {
                 current = member;
             }
         }

@@ -46,13 +46,7 @@ final class Fleet {
                     while (waiting.hasNext() && starting.size() < options.starting) {
                         Profile profile = waiting.next();
                         Application application = system.application(
-                                new Client(
-                                        generator,
-                                        profile.address(),
-                                        profile.number(),
-                                        token,
-                                        system == FleetSystem.STORE_RELEASED,
-                                        effort),
+                                new Client(generator, profile.address(), profile.number(), token, effort),
                                 profile,
                                 options);
                         applications.add(application);

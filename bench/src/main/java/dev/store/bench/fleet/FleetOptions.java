@@ -38,8 +38,7 @@ public final class FleetOptions {
             split = ",",
             defaultValue = "store,etcd",
             paramLabel = "NAME",
-            description = "store, etcd, store-released (one stream per subscription), "
-                    + "or Store through an adapter: store-etcd, store-consul, store-eureka.")
+            description = "store, etcd, or Store through an adapter: store-etcd, store-consul, store-eureka.")
     List<FleetSystem> systems = List.of();
 
     @Option(

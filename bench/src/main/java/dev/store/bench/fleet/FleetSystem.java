@@ -5,8 +5,6 @@ import java.util.Locale;
 /** A server, and the protocol through which the applications use it. */
 enum FleetSystem {
     STORE,
-    /** Store, with the streams of the Java client of commit 6bd8500a. */
-    STORE_RELEASED,
     STORE_ETCD,
     STORE_CONSUL,
     STORE_EUREKA,
@@ -14,7 +12,7 @@ enum FleetSystem {
 
     Application application(Client client, Profile profile, FleetOptions options) {
         Registrar registrar = switch (this) {
-            case STORE, STORE_RELEASED -> new StoreRegistrar(client, profile);
+            case STORE -> new StoreRegistrar(client, profile);
             case ETCD, STORE_ETCD -> new EtcdRegistrar(client, profile);
             case STORE_CONSUL -> HttpRegistrar.consul(client, profile);
             case STORE_EUREKA -> HttpRegistrar.eureka(client, profile);
@@ -28,7 +26,7 @@ enum FleetSystem {
                 registrar,
                 usesEtcdApi()
                         ? new EtcdSubscriber(client, profile)
-                        : new StoreSubscriber(client, profile, options.balancers, this == STORE_RELEASED));
+                        : new StoreSubscriber(client, profile, options.balancers));
     }
 
     Operator operator() {

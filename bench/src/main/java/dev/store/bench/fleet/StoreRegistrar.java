@@ -66,7 +66,7 @@ final class StoreRegistrar extends Registrar {
                 registration(),
                 response -> {
                     client.saw(RegisterResponse.parseFrom(response).getHeader().getRevision());
-                    onRegistered(client.released ? System.nanoTime() : pendingSinceNanos);
+                    onRegistered(pendingSinceNanos);
                 },
                 onFailure));
     }
@@ -89,7 +89,7 @@ final class StoreRegistrar extends Registrar {
 
     @Override
     void sendHeartbeat() {
-        boolean inTrouble = !client.released && failuresInARow() >= CLUSTER_FAILURES;
+        boolean inTrouble = failuresInARow() >= CLUSTER_FAILURES;
         boolean fallback = false;
         long waitNanos = 0;
         if (stream == null) {

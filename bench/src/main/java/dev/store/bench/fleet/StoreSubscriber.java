@@ -2,7 +2,6 @@ package dev.store.bench.fleet;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigChange;
 import dev.store.api.v1.ConfigEntry;
@@ -34,14 +33,11 @@ final class StoreSubscriber implements Subscriber {
     private final Client client;
     private final List<Subscription> subscriptions = new ArrayList<>();
     private final Subscription entry;
-    /** Whether each subscription has its own stream, and downloads its service again when it resumes. */
-    private boolean released;
 
     private @Nullable SharedStream shared;
 
-    StoreSubscriber(Client client, Profile profile, boolean balancers, boolean released) {
+    StoreSubscriber(Client client, Profile profile, boolean balancers) {
         this.client = client;
-        this.released = released;
         for (String service : profile.watched()) {
             subscriptions.add(new ServiceSubscription(service));
             if (balancers) {
@@ -78,9 +74,7 @@ final class StoreSubscriber implements Subscriber {
     }
 
     private Call.Factory streams() {
-        if (released) {
-            return client;
-        }
+
         if (shared == null || !shared.acceptsSubscriptions()) {
             shared = new SharedStream(client);
         }
@@ -112,12 +106,7 @@ final class StoreSubscriber implements Subscriber {
                             },
                             error -> {
                                 complete = false;
-                                released |= error.code() == ErrorCode.UNIMPLEMENTED;
-                                client.retryAfter(
-                                        released
-                                                ? Client.RESUBSCRIBE.pause(++failures)
-                                                : client.resubscribeDelay(failures++),
-                                        this::open);
+                                client.retryAfter(client.resubscribeDelay(failures++), this::open);
                             });
             send(request());
         }
@@ -141,7 +130,7 @@ final class StoreSubscriber implements Subscriber {
         MessageLite request() {
             WatchServicesRequest.Builder request =
                     WatchServicesRequest.newBuilder().setService(service).setAtLeastRevision(client.revision());
-            if (!released && checksum != 0) {
+            if (checksum != 0) {
                 request.addKnown(KnownService.newBuilder()
                         .setService(service)
                         .setRevision(lastChange)
@@ -210,8 +199,8 @@ final class StoreSubscriber implements Subscriber {
                     .setInstance(ConfigInstance.newBuilder().setId(id))
                     .addEntries(Profile.ENTRY)
                     .setWithJson(true)
-                    .setAcceptGzip(!released)
-                    .setSerializable(!released && wasComplete)
+                    .setAcceptGzip(true)
+                    .setSerializable(wasComplete)
                     .setAtLeastRevision(client.revision());
             if (version > 0) {
                 start.addKnown(ConfigKnown.newBuilder().setKey(Profile.ENTRY).setVersion(version));
@@ -221,7 +210,7 @@ final class StoreSubscriber implements Subscriber {
 
         @Override
         void receive(ByteString response) throws IOException {
-            ackDelayMillis = released ? 0 : Fields.number(response, ConfigSubscribeResponse.ACK_DELAY_MS_FIELD_NUMBER);
+            ackDelayMillis = Fields.number(response, ConfigSubscribeResponse.ACK_DELAY_MS_FIELD_NUMBER);
             ByteString changed = Fields.last(
                     Fields.last(response, ConfigSubscribeResponse.CHANGES_FIELD_NUMBER),
                     ConfigChange.ENTRY_FIELD_NUMBER);
@@ -234,7 +223,7 @@ final class StoreSubscriber implements Subscriber {
             if (!complete && Fields.number(response, ConfigSubscribeResponse.IN_STEP_FIELD_NUMBER) != 0) {
                 complete = true;
                 wasComplete = true;
-                if (released || !acknowledged) {
+                if (!acknowledged) {
                     acknowledge();
                 }
             }

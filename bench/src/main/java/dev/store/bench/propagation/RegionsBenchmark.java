@@ -55,11 +55,7 @@ public final class RegionsBenchmark implements AutoCloseable {
         data = new RegionData(source, instances, entries);
         publish(regions.source, ENTRY, 0).join();
         register(regions.source, PROBE, 0).join();
-        // A new cluster raises its feature level only after its leader has heard from all members.
-        Await.until(Duration.ofMinutes(1), Duration.ofMillis(500), "the feature level of links", () -> {
-            regions.link();
-            return true;
-        });
+        regions.link();
         regions.copy(PROBES);
         regions.target
                 .services()

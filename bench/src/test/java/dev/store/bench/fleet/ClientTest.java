@@ -68,7 +68,7 @@ class ClientTest {
             generator.run(() -> {
                 new StoreRegistrar(client, profile)
                         .onRegistered(System.nanoTime() - profile.ttl().toNanos());
-                new StoreSubscriber(client, profile, false, false).start();
+                new StoreSubscriber(client, profile, false).start();
             });
             Await.until(Await.TIMEOUT, "the outage", () -> first.refused() > 2 && second.refused() > 2);
 

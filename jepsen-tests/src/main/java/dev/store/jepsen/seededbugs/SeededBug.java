@@ -208,10 +208,7 @@ enum SeededBug {
             30,
             WorkloadKind.ACCESS,
             FaultGroup.SLOW_NET,
-            raft(
-                    "keyspace/apply/AccessCheck",
-                    "if (featureLevel < FeatureLevel.ACCESS ||",
-                    "if (command.getCredential() != 1 ||")),
+            raft("keyspace/apply/AccessCheck", "if (!rules.authorizes() ||", "if (command.getCredential() != 1 ||")),
     /** A transaction's comparison of the modification revision always succeeds. */
     LOST_UPDATE(
             WorkloadKind.APPEND,

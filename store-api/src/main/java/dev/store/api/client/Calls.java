@@ -254,11 +254,11 @@ public final class Calls {
      * Starts a subscription at the preferred member, on the stream that the client's subscriptions share. A cancelled
      * subscription need not call its listener again.
      *
-     * @param method {@code Discovery.WatchServices}, {@code Traffic.Watch} or {@code Config.Subscribe}, which is called
-     *     instead if the member has no shared stream
+     * @param request the first message of {@code Discovery.WatchServices}, {@code Traffic.Watch} or {@code Config.Subscribe}, whose
+     *     responses the listener gets
      */
-    public <Q, R> Stream<Q> subscribe(MethodDescriptor<Q, R> method, Q request, StreamListener<R> listener) {
-        return subscriptions().subscribe(method, request, listener);
+    public <Q, R> Stream<Q> subscribe(Q request, StreamListener<R> listener) {
+        return subscriptions().subscribe(request, listener);
     }
 
     /**

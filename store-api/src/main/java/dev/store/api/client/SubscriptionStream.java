@@ -32,9 +32,7 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
 
     private static final int MAX_ACK_DELAY_MILLIS = 1_000;
     /** A request is larger only if it holds a single command. */
-    private static final int REQUEST_BYTES = 32 * 1024;
-    /** How long the client does without the method after a member has refused it. */
-    private static final long FALLBACK_NANOS = 60_000_000_000L;
+    static final int REQUEST_BYTES = 32 * 1024;
 
     private final Endpoint endpoint;
     private final ManagedChannel channel;
@@ -64,13 +62,6 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
     @GuardedBy("this")
     private boolean ended;
 
-    /** Whether the call has ended in such a way that subscriptions need streams of their own. */
-    @GuardedBy("this")
-    private boolean refused;
-
-    @GuardedBy("this")
-    private long endedAtNanos;
-
     private volatile @Nullable OpenStream<SubscribeRequest, SubscribeResponse> call;
 
     SubscriptionStream(Endpoint endpoint, ManagedChannel channel, @Nullable String token, ClientContext client) {
@@ -84,9 +75,7 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
     @SuppressWarnings("ReferenceEquality")
     synchronized boolean accepts(ManagedChannel wanted, @Nullable String currentToken) {
         token = token == null ? currentToken : token;
-        return wanted == channel
-                && Objects.equals(token, currentToken)
-                && (refused ? System.nanoTime() - endedAtNanos < FALLBACK_NANOS : hasRoom());
+        return wanted == channel && Objects.equals(token, currentToken) && hasRoom();
     }
 
     @GuardedBy("this")
@@ -94,23 +83,14 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
         return !ended && subscriptions.size() < Limits.SUBSCRIPTIONS_PER_STREAM;
     }
 
-    /** Starts a subscription. Returns false if it needs another shared stream. */
-    boolean add(SharedSubscription<?, ?> subscription) {
-        long id = 0;
-        synchronized (this) {
-            if (hasRoom()) {
-                id = ++lastId;
-                subscriptions.put(id, subscription);
-            } else if (!refused) {
-                return false;
-            }
+    /** Adds a subscription, whose first message starts it. Returns null if it needs another stream. */
+    synchronized <Q, R> Calls.@Nullable Stream<Q> add(Calls.StreamListener<R> listener) {
+        if (!hasRoom()) {
+            return null;
         }
-        if (id == 0) {
-            subscription.fallBack();
-        } else {
-            subscription.start(this, id);
-        }
-        return true;
+        SharedSubscription<Q, R> subscription = new SharedSubscription<>(this, ++lastId, listener);
+        subscriptions.put(lastId, subscription);
+        return subscription;
     }
 
     void send(SubscriptionCommand command) {
@@ -216,17 +196,13 @@ final class SubscriptionStream implements Calls.StreamListener<SubscribeResponse
 
     @Override
     public void onEnd(@Nullable StoreException error) {
-        // On streams of their own, a request that is too large fails only the subscription that has sent it.
-        boolean fallsBack =
-                error != null && (error.code() == ErrorCode.UNIMPLEMENTED || error.code() == ErrorCode.TOO_LARGE);
+
         List<SharedSubscription<?, ?>> open;
         synchronized (this) {
             ended = true;
-            refused = fallsBack;
-            endedAtNanos = System.nanoTime();
             open = List.copyOf(subscriptions.values());
             subscriptions.clear();
         }
-        open.forEach(fallsBack ? SharedSubscription::fallBack : subscription -> subscription.ended(error));
+        open.forEach(subscription -> subscription.ended(error));
     }
 }

@@ -1,8 +1,8 @@
 package dev.store.api.client;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import com.google.protobuf.MessageLite;
 import io.grpc.ManagedChannel;
-import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -23,14 +23,21 @@ final class SubscriptionStreams {
         this.client = client;
     }
 
-    <Q, R> Calls.Stream<Q> subscribe(MethodDescriptor<Q, R> method, Q request, Calls.StreamListener<R> listener) {
+    <Q, R> Calls.Stream<Q> subscribe(Q request, Calls.StreamListener<R> listener) {
         Endpoint endpoint = client.endpoints().pick(null);
         ManagedChannel channel = endpoint.channel();
         String token = endpoint.token();
-        SharedSubscription<Q, R> subscription = new SharedSubscription<>(endpoint, method, request, listener);
-        while (!stream(endpoint, channel, token).add(subscription)) {
-            // The stream has just ended or become full.
-        }
+        // A request that is too large for the member ends its whole stream, so a large one gets a stream of its own.
+        boolean alone = ((MessageLite) request).getSerializedSize() > SubscriptionStream.REQUEST_BYTES;
+        Calls.Stream<Q> subscription;
+        do {
+            // The shared stream may have just ended or become full.
+            subscription = (alone
+                            ? new SubscriptionStream(endpoint, channel, token, client)
+                            : stream(endpoint, channel, token))
+                    .add(listener);
+        } while (subscription == null);
+        subscription.send(request);
         return subscription;
     }
 

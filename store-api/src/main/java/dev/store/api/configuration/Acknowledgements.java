@@ -7,9 +7,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** The versions that a listener has accepted and rejected, which each new stream must report again. Not thread-safe. */
 final class Acknowledgements {
+    /** The start of a placeholder: an odd number of dollar signs, and the name of an entry. */
+    private static final Pattern PLACEHOLDER =
+            Pattern.compile("(?<!\\$)(?:\\$\\$)*+\\$\\{[\\w.@-]{1,128}+/[\\w.@-]{1,128}+[:}]");
+
     private static final String WITHHELD =
             "rejected; the reason is withheld because this subscriber reads secret entries (see its own log)";
 
@@ -18,14 +23,14 @@ final class Acknowledgements {
     /** The entries that were reported on the current stream. */
     private final Set<ConfigName> reported = new HashSet<>();
 
-    /** Whether an error could quote a secret, also an error about another entry. Older members do not withhold all of them. */
+    /** Whether an error could quote a secret, also an error about another entry. */
     private boolean withholds;
 
     /** Notes a version that the listener gets. Unless it is resolved, the listener may resolve it with a read. */
     void delivered(ConfigVersion version, boolean resolved) {
         withholds = withholds
                 || version.secret()
-                || (!resolved && !Placeholders.in(version.text()).isEmpty());
+                || (!resolved && PLACEHOLDER.matcher(version.text()).find());
     }
 
     boolean withholds() {

@@ -108,11 +108,20 @@ public final class ConfigSubscriber implements LiveResource, AutoCloseable {
         @Override
         public Calls.Stream<ConfigSubscribeRequest> open(Calls.StreamListener<ConfigSubscribeResponse> responses) {
             // Whichever member responds, the state must be at least as new as what this client has seen or written.
-            return ResolvingStream.open(calls, versions.resume(calls.seen()), responses);
+            ConfigSubscribeRequest start = ConfigSubscribeRequest.newBuilder()
+                    .setStart(versions.resume(calls.seen()))
+                    .build();
+            return calls.subscribe(start, responses);
         }
 
         @Override
         public void onMessage(ConfigSubscribeResponse message) {
+            if (subscription.getResolve() && !message.getResolved()) {
+                loop.end(new StoreException(
+                        ErrorCode.UNIMPLEMENTED,
+                        "the member does not resolve placeholders; upgrade the cluster to 0.4.0 or later"));
+                return;
+            }
             calls.saw(message.getHeader().getRevision());
             versions.take(message);
         }

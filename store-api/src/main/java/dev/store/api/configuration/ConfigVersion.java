@@ -51,11 +51,8 @@ public final class ConfigVersion {
         return entry.getUsesGray();
     }
 
-    /** With an older member, the client makes up the resolution, and may read the content a moment later. */
     boolean isSameDelivery(ConfigVersion other) {
-        return number() == other.number()
-                && resolution().equals(other.resolution())
-                && (resolution().isEmpty() || entry.getChecksum().equals(other.entry.getChecksum()));
+        return number() == other.number() && resolution().equals(other.resolution());
     }
 
     /** The format of the content. */

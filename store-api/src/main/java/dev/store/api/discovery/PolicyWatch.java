@@ -6,7 +6,6 @@ import dev.store.api.client.ResumingStream;
 import dev.store.api.client.RetryTable;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.api.v1.TrafficWatchRequest;
@@ -18,11 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Watches the traffic policy of one service, and resumes after failures. The last known policy applies while it is
- * disconnected. There is no policy if the members are too old to support policies, or if the caller may not read them.
+ * disconnected. There is no policy if the caller may not read it.
  * After the start, only the tasks of its loop use its fields.
  */
 final class PolicyWatch implements AutoCloseable, ResumingStream.Owner<TrafficWatchRequest, TrafficWatchResponse> {
-    private static final Duration UNTIL_UPGRADED = Duration.ofSeconds(30);
     /** For a caller that has never had the permission, and may not need it. The server logs and counts each denial. */
     private static final Backoff UNTIL_GRANTED = Backoff.of(Duration.ofSeconds(2), Duration.ofMinutes(5));
     /** How long calls wait for the policy before they proceed with the saved one. */
@@ -36,7 +34,7 @@ final class PolicyWatch implements AutoCloseable, ResumingStream.Owner<TrafficWa
 
     private int denials;
 
-    /** Whether calls do without a policy, because no member has ever been able or allowed to send it. */
+    /** Whether calls do without a policy, because no member has ever been allowed to send it. */
     private volatile boolean unavailable;
 
     /** The policy that the listener has. */
@@ -123,7 +121,7 @@ final class PolicyWatch implements AutoCloseable, ResumingStream.Owner<TrafficWa
         if (deliveredChecksum != 0) {
             request.putKnown(service, deliveredChecksum);
         }
-        return calls.subscribe(TrafficGrpc.getWatchMethod(), request.build(), responses);
+        return calls.subscribe(request.build(), responses);
     }
 
     /** Applies policies in revision order, even across streams, so that a replaced policy never comes back. */
@@ -157,9 +155,7 @@ final class PolicyWatch implements AutoCloseable, ResumingStream.Owner<TrafficWa
 
     @Override
     public @Nullable Duration recover(StoreException error) {
-        if (error.code() == ErrorCode.UNIMPLEMENTED) {
-            return UNTIL_UPGRADED;
-        }
+
         return error.code() == ErrorCode.PERMISSION_DENIED && revision == 0 ? UNTIL_GRANTED.pause(denials) : null;
     }
 
@@ -174,7 +170,7 @@ final class PolicyWatch implements AutoCloseable, ResumingStream.Owner<TrafficWa
                                     + ", so calls may ignore its routes; grant read on the configuration store.traffic/"
                                     + service);
         }
-        if ((code == ErrorCode.UNIMPLEMENTED || code == ErrorCode.PERMISSION_DENIED) && revision == 0) {
+        if (code == ErrorCode.PERMISSION_DENIED && revision == 0) {
             // No member will confirm or replace a saved policy.
             unavailable = true;
             deliver(TrafficPolicy.getDefaultInstance());

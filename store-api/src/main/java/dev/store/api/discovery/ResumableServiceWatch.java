@@ -7,7 +7,6 @@ import dev.store.api.client.RetryTable;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.OpenCaches;
-import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.KnownService;
@@ -116,7 +115,7 @@ final class ResumableServiceWatch
     @Override
     public Calls.Stream<WatchServicesRequest> open(Calls.StreamListener<WatchServicesResponse> responses) {
         pendingSnapshot = new HashMap<>();
-        return calls.subscribe(DiscoveryGrpc.getWatchServicesMethod(), resumingRequest(), responses);
+        return calls.subscribe(resumingRequest(), responses);
     }
 
     private WatchServicesRequest resumingRequest() {

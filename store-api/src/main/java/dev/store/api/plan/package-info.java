@@ -1,4 +1,4 @@
-/** The comparison of a source with a namespace. The server plans with it, and so does the command line for older members. */
+/** The comparison of a source with a namespace. The server plans with it, and so does the command line for a source that is too large for a member. */
 @Internal
 @NullMarked
 package dev.store.api.plan;

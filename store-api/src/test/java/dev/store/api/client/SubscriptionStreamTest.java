@@ -2,10 +2,14 @@ package dev.store.api.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.SubscribeRequest;
 import dev.store.api.v1.SubscribeResponse;
 import dev.store.api.v1.SubscriptionUpdate;
 import dev.store.api.v1.SubscriptionsGrpc;
+import dev.store.api.v1.WatchServicesRequest;
+import dev.store.api.v1.WatchServicesResponse;
 import io.grpc.Grpc;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
@@ -13,6 +17,7 @@ import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -67,5 +72,48 @@ class SubscriptionStreamTest {
             full.shutdownNow();
             recovering.shutdownNow();
         }
+    }
+
+    @Test
+    void aRequestThatIsTooLargeForTheMemberFailsNoOtherSubscription() throws Exception {
+        Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+                .maxInboundMessageSize(64 << 10)
+                .addService(new FakeSubscriptions(new DiscoveryGrpc.AsyncService() {
+                    @Override
+                    public void watchServices(WatchServicesRequest request, StreamObserver<WatchServicesResponse> out) {
+                        out.onNext(WatchServicesResponse.getDefaultInstance());
+                    }
+                }))
+                .build()
+                .start();
+        try (StoreClient client = StoreClient.connect("127.0.0.1:" + member.getPort())) {
+            CompletableFuture<Boolean> small = subscribe(client, "web");
+            CompletableFuture<Boolean> large = subscribe(client, "x".repeat(100_000));
+
+            assertThat(large.get()).isFalse();
+            assertThat(small.get()).isTrue();
+        } finally {
+            member.shutdownNow();
+        }
+    }
+
+    /** Completes with whether a message has arrived before the end. */
+    private static CompletableFuture<Boolean> subscribe(StoreClient client, String service) {
+        CompletableFuture<Boolean> served = new CompletableFuture<>();
+        var _ = client.calls()
+                .subscribe(
+                        WatchServicesRequest.newBuilder().setService(service).build(),
+                        new Calls.StreamListener<WatchServicesResponse>() {
+                            @Override
+                            public void onMessage(WatchServicesResponse message) {
+                                served.complete(true);
+                            }
+
+                            @Override
+                            public void onEnd(@Nullable StoreException error) {
+                                served.complete(false);
+                            }
+                        });
+        return served;
     }
 }

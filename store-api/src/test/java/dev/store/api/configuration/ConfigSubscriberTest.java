@@ -3,6 +3,7 @@ package dev.store.api.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.store.api.client.FakeSubscriptions;
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
@@ -73,7 +74,7 @@ class ConfigSubscriberTest {
     @Test
     void aSubscriptionResumesOnAnotherStreamAfterItsKnownVersions() throws IOException, InterruptedException {
         Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
-                .addService(new NumberedStreams())
+                .addService(new FakeSubscriptions(new NumberedStreams()))
                 .build()
                 .start();
         try (StoreClient client = StoreClient.connect("127.0.0.1:" + member.getPort());
@@ -99,7 +100,7 @@ class ConfigSubscriberTest {
     @Test
     void aReconnectNamesLiveEntriesButOnlyRecentDeletions() throws IOException, InterruptedException {
         Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
-                .addService(new NumberedStreams())
+                .addService(new FakeSubscriptions(new NumberedStreams()))
                 .build()
                 .start();
         try (StoreClient client = StoreClient.connect("127.0.0.1:" + member.getPort());
@@ -168,7 +169,7 @@ class ConfigSubscriberTest {
     @Test
     void listenersAddedAfterALiveConfigClosedAreStillNotified() throws IOException, InterruptedException {
         Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
-                .addService(new Refusing())
+                .addService(new FakeSubscriptions(new Refusing()))
                 .build()
                 .start();
         try (StoreClient client = StoreClient.connect("127.0.0.1:" + member.getPort());
@@ -186,7 +187,7 @@ class ConfigSubscriberTest {
     @Test
     void openWithATimeoutReturnsTheValuesOrFails() throws IOException, InterruptedException {
         Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
-                .addService(new NumberedStreams())
+                .addService(new FakeSubscriptions(new NumberedStreams()))
                 .build()
                 .start();
         try (StoreClient client = StoreClient.connect("127.0.0.1:" + member.getPort())) {

@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CloseWaitsForCachesTest {
     private static final Duration LIMIT = Duration.ofSeconds(5);
 
-    private final FakeTrafficMember member = new FakeTrafficMember(true, new ThreeEntries()).with("payments", "1", 80);
+    private final FakeTrafficMember member = new FakeTrafficMember(new ThreeEntries()).with("payments", "1", 80);
     private final StoreClient client = member.client();
     private final CompletableFuture<Void> delivered = new CompletableFuture<>();
     private final CompletableFuture<Void> proceed = new CompletableFuture<>();

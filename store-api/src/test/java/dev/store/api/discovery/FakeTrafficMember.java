@@ -1,9 +1,11 @@
 package dev.store.api.discovery;
 
+import dev.store.api.client.FakeSubscriptions;
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
@@ -18,11 +20,9 @@ import dev.store.api.v1.TrafficWatchRequest;
 import dev.store.api.v1.TrafficWatchResponse;
 import dev.store.api.v1.WatchServicesRequest;
 import dev.store.api.v1.WatchServicesResponse;
-import io.grpc.BindableService;
 import io.grpc.Grpc;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
-import io.grpc.ServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -42,19 +42,15 @@ final class FakeTrafficMember implements AutoCloseable {
     private boolean holding;
     private volatile String deniedService = "";
 
-    /**
-     * Starts the member.
-     *
-     * @param supportsPolicies whether it is new enough to support traffic policies
-     */
-    FakeTrafficMember(boolean supportsPolicies, BindableService... others) throws IOException {
-        ServerBuilder<?> builder = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
-                .addService(new Services());
-        if (supportsPolicies) {
-            builder.addService(new Policies());
-        }
-        List.of(others).forEach(builder::addService);
-        server = builder.build().start();
+    FakeTrafficMember() throws IOException {
+        this(new ConfigGrpc.AsyncService() {});
+    }
+
+    FakeTrafficMember(ConfigGrpc.AsyncService configuration) throws IOException {
+        server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
+                .addService(new FakeSubscriptions(new Services(), new Policies(), configuration))
+                .build()
+                .start();
     }
 
     FakeTrafficMember with(String service, String version, int port) {

@@ -2,6 +2,7 @@ package dev.store.api.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.api.client.FakeSubscriptions;
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.DiscoveryGrpc;
@@ -51,7 +52,7 @@ class ResumableServiceWatchTest {
     @Test
     void aWatchMovesToAnotherStreamTransparently() throws IOException, InterruptedException {
         Server member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
-                .addService(new NumberedStreams())
+                .addService(new FakeSubscriptions(new NumberedStreams()))
                 .build()
                 .start();
         try (StoreClient client = StoreClient.connect("127.0.0.1:" + member.getPort());

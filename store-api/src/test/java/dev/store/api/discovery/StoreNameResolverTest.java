@@ -2,6 +2,7 @@ package dev.store.api.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.api.client.FakeSubscriptions;
 import dev.store.api.client.StoreClient;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.HealthStatus;
@@ -46,7 +47,7 @@ class StoreNameResolverTest {
     @BeforeEach
     void start() throws IOException {
         member = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
-                .addService(new OneState())
+                .addService(new FakeSubscriptions(new OneState()))
                 .build()
                 .start();
         client = StoreClient.connect("127.0.0.1:" + member.getPort());

@@ -49,7 +49,7 @@ class TrafficPolicyBalancerTest {
 
     @BeforeEach
     void start() throws IOException {
-        member = new FakeTrafficMember(true)
+        member = new FakeTrafficMember()
                 .with("payments", "1", 81)
                 .with("payments", "1", 82)
                 .with("payments", "2", 83)
@@ -236,19 +236,6 @@ class TrafficPolicyBalancerTest {
         // No call fails during the switch.
         while (!versionCalled(payments, DescribedCall.UNKNOWN).equals("0")) {
             Thread.onSpinWait();
-        }
-    }
-
-    @Test
-    void balancingWorksWithAMemberWithoutPolicySupport() throws Exception {
-        try (FakeTrafficMember old = new FakeTrafficMember(false).with("payments", "1", 81);
-                StoreClient oldClient = old.client()) {
-            ServiceBalancer payments = oldClient.services().balancer("payments", BalancerOptions.DEFAULT);
-
-            int port = payments.call(ServiceInstance::port);
-            payments.close();
-
-            assertThat(port).isEqualTo(81);
         }
     }
 

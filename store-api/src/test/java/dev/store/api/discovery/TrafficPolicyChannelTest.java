@@ -79,7 +79,7 @@ class TrafficPolicyChannelTest {
 
     @BeforeEach
     void start() throws IOException {
-        member = new FakeTrafficMember(true);
+        member = new FakeTrafficMember();
         for (int version : new int[] {1, 1, 2}) {
             Server server = Grpc.newServerBuilderForPort(0, InsecureServerCredentials.create())
                     .addService(new Instance(version))

@@ -1,7 +1,5 @@
 package dev.store.cli.configuration;
 
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReviewRuleResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ReviewMethods;
@@ -46,12 +44,7 @@ final class ConfigApprovalRequire extends CallCommand {
                         .addAllAllow(allow.harms)
                         .build());
         ContentWarnings.fromServer(context, response.getWarningsList());
-        if (withReferences && !response.getWithReferences()) {
-            throw new StoreException(
-                    ErrorCode.NOT_READY,
-                    "the rule was set without its references, because the server is too old;"
-                            + " upgrade the cluster and run this command again");
-        }
+
         String references = response.getWithReferences() ? " and the entries that it uses" : "";
         return printConfirmation("approval required for " + target.describe() + references, response.getHeader());
     }

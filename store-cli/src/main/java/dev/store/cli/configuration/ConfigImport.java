@@ -137,7 +137,7 @@ final class ConfigImport extends CallCommand {
                 .setOverride(!review.isRequest())
                 .build();
         return new PlanClient(context, new ConfigNamespace(client, namespace(), ""), source.build(), options, template)
-                .plan(this::releases, form -> forOlderMembers(client, drafts, template, form));
+                .plan(this::releases, form -> planLocally(client, drafts, template, form));
     }
 
     private Releases releases(ChangePlan plan) {
@@ -159,7 +159,7 @@ final class ConfigImport extends CallCommand {
         return copy.build();
     }
 
-    private Releases forOlderMembers(
+    private Releases planLocally(
             BlockingClient client,
             List<ConfigDraft> drafts,
             ConfigApplyRequest template,
@@ -167,8 +167,8 @@ final class ConfigImport extends CallCommand {
         List<ReviewChange> writes = new ArrayList<>();
         List<ConfigOutcome> outcomes = new ArrayList<>();
         long revision = 0;
-        for (List<ConfigDraft> batch : OlderMembers.batches(drafts, Limits.CONFIG_RELEASE_ENTRIES)) {
-            ConfigPublishRequest.Builder request = OlderMembers.publish(namespace(), template, batch);
+        for (List<ConfigDraft> batch : LocalPlanner.batches(drafts, Limits.CONFIG_RELEASE_ENTRIES)) {
+            ConfigPublishRequest.Builder request = LocalPlanner.publish(namespace(), template, batch);
             writes.add(form.apply(ReviewChange.newBuilder().setPublish(request).build()));
             ConfigPublishResponse response = client.unary(
                     ConfigMethods.publish(),

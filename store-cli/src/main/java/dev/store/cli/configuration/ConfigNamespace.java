@@ -75,11 +75,7 @@ record ConfigNamespace(BlockingClient client, String name, String title) impleme
                             + " bytes; select fewer entries with --group)");
                 }
                 for (ConfigEntry entry : page.getEntriesList()) {
-                    // Members of an earlier version list entries without their content.
-                    boolean incomplete = withContent && entry.getContent().size() != entry.getSizeBytes();
-                    set.entries.put(
-                            ConfigText.name(entry.getKey()),
-                            incomplete ? get(entry.getKey(), entry.getVersion()) : entry);
+                    set.entries.put(ConfigText.name(entry.getKey()), entry);
                     request.setAfter(entry.getKey());
                 }
             } while (page.getMore());

@@ -107,9 +107,7 @@ final class ConfigPublish extends CallCommand {
                 confirmed -> client.unary(
                         ConfigMethods.publish(), request.addAllAllow(confirmed).build()),
                 ConfigPublishResponse::getWarningsList);
-        if (plain && !dryRun) {
-            SecretChange.requirePlain(client, request.build(), response);
-        }
+
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), dryRun);
 
         return ExitCode.OK;

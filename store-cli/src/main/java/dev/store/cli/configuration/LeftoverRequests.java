@@ -52,7 +52,7 @@ final class LeftoverRequests {
                 request.setBeforeId(page.get(page.size() - 1).getId());
             }
         } catch (StoreException e) {
-            // Older members have no requests, and a hint must not fail a plan.
+            // A hint must not fail a plan.
             return all;
         }
     }

@@ -2,7 +2,6 @@ package dev.store.cli.configuration;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MessageLite;
-import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.plan.PlanSource;
@@ -11,7 +10,6 @@ import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigPlanResponse;
-import dev.store.api.v1.ConfigPlanStep;
 import dev.store.api.v1.ConfigSource;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.ConfigMethods;
@@ -57,9 +55,9 @@ record PlanClient(
         return new PlanClient(context, target, source, options, ConfigApplyRequest.getDefaultInstance());
     }
 
-    /** Makes the plan, with the calls of earlier versions if the cluster cannot. */
+    /** Makes the plan, locally if the source is too large for the members. */
     ChangePlan plan() {
-        return plan(plan -> plan, form -> new OlderMembers(this).plan().withWrites(form));
+        return plan(plan -> plan, form -> new LocalPlanner(this).plan().withWrites(form));
     }
 
     /** @param otherwise plans if no member can, and must pass each of its writes through the given function */
@@ -68,13 +66,16 @@ record PlanClient(
             try {
                 return fromServer.apply(exchange());
             } catch (StoreException e) {
-                boolean tooLarge = e.code() == ErrorCode.RESULT_TOO_LARGE;
-                if (e.code() != ErrorCode.UNIMPLEMENTED && !tooLarge) {
+                if (e.code() != ErrorCode.RESULT_TOO_LARGE) {
                     throw e;
                 }
                 if (!target.client().skipMember()) {
-                    requireChecked(e);
-                    return otherwise.apply(tooLarge ? this::checked : UnaryOperator.identity());
+                    if (options.getMode() != ConfigPlanRequest.Mode.MODE_COMPARE) {
+                        ContentWarnings.fromServer(
+                                context,
+                                List.of("references are checked only when each step is written: " + e.getMessage()));
+                    }
+                    return otherwise.apply(this::checked);
                 }
             }
         }
@@ -91,26 +92,6 @@ record PlanClient(
                         .addAllDrafts(write.getPublish().getDraftsList())
                         .addAllDeletions(write.getDelete().getDeletionsList()))
                 .build();
-    }
-
-    private void requireChecked(StoreException cause) {
-        if (options.getMode() == ConfigPlanRequest.Mode.MODE_COMPARE) {
-            return;
-        }
-        if (cause.code() == ErrorCode.RESULT_TOO_LARGE) {
-            ContentWarnings.fromServer(
-                    context, List.of("references are checked only when each step is written: " + cause.getMessage()));
-        } else if (options.getPrune()
-                || source.getDraftsList().stream()
-                        .anyMatch(draft -> draft.getContent().toStringUtf8().contains("${"))) {
-            String unchecked = "references are not checked: the members are of an earlier version";
-            if (!template.getAllowList().contains(Harm.UNCHECKED.id())) {
-                throw new StoreException(
-                        ErrorCode.UNSAFE_CHANGE,
-                        unchecked + "; to make the change anyway, pass --allow " + Harm.UNCHECKED.id());
-            }
-            ContentWarnings.fromServer(context, List.of(unchecked));
-        }
     }
 
     private ChangePlan exchange() {
@@ -178,13 +159,8 @@ record PlanClient(
                         .mergeFrom(template)
                         .setNamespace(target.name())
                         .build();
-                ConfigPlanStep kind = last.getSteps(i);
-                if (kind.getNeedsApproval() && last.getSeparateRequests()) {
-                    steps.addAll(new OlderMembers(this).split(step, kind, last.getPlanId()));
-                } else {
-                    steps.add(new ChangePlan.Step(
-                            ReviewChange.newBuilder().setApply(step).build(), kind, changes[i]));
-                }
+                steps.add(new ChangePlan.Step(
+                        ReviewChange.newBuilder().setApply(step).build(), last.getSteps(i), changes[i]));
             }
         }
         return new ChangePlan(

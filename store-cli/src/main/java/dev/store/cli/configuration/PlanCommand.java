@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 
 /** The steps that {@code apply} and {@code promote} share: have the cluster plan, then show, confirm and write. */
 abstract class PlanCommand extends CallCommand {
-    /** The characters that a change request's comment needs for the mark of {@link OlderMembers}. */
+    /** The characters that a change request's comment needs for the mark of {@link LocalPlanner}. */
     private static final int MARK_CHARACTERS = 34;
 
     @Mixin

@@ -120,7 +120,7 @@ final class PlanExecutor {
         }
     }
 
-    /** Makes one write. The other kinds than {@code apply} are for {@link OlderMembers}. */
+    /** Makes one write. The other kinds than {@code apply} are for {@link LocalPlanner}. */
     static ConfigApplyResponse send(BlockingClient client, ReviewChange write) {
         OperationId operation = OperationIds.next();
         ConfigApplyResponse.Builder result = ConfigApplyResponse.newBuilder();

@@ -4,15 +4,10 @@ import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.SecretEncoding;
-import dev.store.api.v1.ConfigGetRequest;
-import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigPublishRequest;
-import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
-import dev.store.cli.error.ExitCode;
-import dev.store.cli.error.LocalFailure;
 import java.io.IOException;
 import java.util.List;
 
@@ -50,24 +45,6 @@ final class SecretChange {
             // Unlike a publication, a dry run needs the action read.
             return List.of(
                     "if the entry is not secret yet, it loses its history, and its readers without the action reveal");
-        }
-    }
-
-    /** Fails if the first entry is still secret, because an older member has ignored the field {@code plain}. */
-    static void requirePlain(BlockingClient client, ConfigPublishRequest request, ConfigPublishResponse response) {
-        ConfigOutcome outcome = response.getOutcomes(0);
-        ConfigGetRequest published = ConfigGetRequest.newBuilder()
-                .setNamespace(request.getNamespace())
-                .setKey(outcome.getKey())
-                .setVersion(outcome.getVersion())
-                .setMetadataOnly(true)
-                .build();
-        if (client.unary(ConfigMethods.get(), published).getEntry().getSecret()) {
-            throw new LocalFailure(
-                    "LOCAL_FAILURE",
-                    "version " + outcome.getVersion() + " is still secret, because the member does not know --plain",
-                    "Finish the upgrade of the cluster, and repeat the command.",
-                    ExitCode.NO);
         }
     }
 }

@@ -2,8 +2,6 @@ package dev.store.cli.keys;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.Delete;
 import dev.store.api.v1.DeleteRequest;
 import dev.store.api.v1.DeleteResponse;
@@ -40,22 +38,15 @@ final class BatchedDelete {
         this.progress = progress;
     }
 
-    /** Returns how many keys the request would delete, or 0 if the member does not support counting. */
+    /** Returns how many keys the request would delete. */
     static long count(BlockingClient client, DeleteRequest deletion) {
-        try {
-            RangeRequest request = RangeRequest.newBuilder()
-                    .setNamespace(deletion.getNamespace())
-                    .setRange(Range.newBuilder()
-                            .setKeys(deletion.getDelete().getKeys())
-                            .setCountOnly(true))
-                    .build();
-            return client.unary(Methods.range(), request).getResult().getCount();
-        } catch (StoreException e) {
-            if (e.code() != ErrorCode.UNIMPLEMENTED) {
-                throw e;
-            }
-            return 0;
-        }
+        RangeRequest request = RangeRequest.newBuilder()
+                .setNamespace(deletion.getNamespace())
+                .setRange(Range.newBuilder()
+                        .setKeys(deletion.getDelete().getKeys())
+                        .setCountOnly(true))
+                .build();
+        return client.unary(Methods.range(), request).getResult().getCount();
     }
 
     /** Deletes all batches, and returns the last response with the total number of deleted keys. */

@@ -28,7 +28,6 @@ import picocli.CommandLine.Option;
 /** The {@code store del} command: delete keys. */
 @Command(
         name = "del",
-        aliases = "delete",
         header = "Delete keys.",
         description = {
             "Atomically deletes KEY, the keys from KEY up to END (exclusive), or the keys that the"

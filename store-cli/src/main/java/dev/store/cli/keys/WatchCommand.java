@@ -42,7 +42,7 @@ public final class WatchCommand extends StreamCommand {
     final KeyArguments keys = new KeyArguments.Required();
 
     @Option(
-            names = {"--rev", "--from"},
+            names = "--rev",
             paramLabel = "REVISION",
             order = 3,
             description = "Start at this revision. Default: the next revision.")

@@ -19,16 +19,7 @@ record BackupChecks(ClusterProbe cluster, DoctorReport report) {
 
     /** @param described the members that have sent their settings */
     void run(List<MemberProbe> described) {
-        for (MemberProbe probe : cluster.probes()) {
-            if (probe.status().getRole() == MemberRole.MEMBER_ROLE_LEADER
-                    && !probe.status().hasFeatureLevel()) {
-                report.warn(
-                        BACKUPS,
-                        "the leader's version saves no continuous backup",
-                        "Upgrade it, or run `store member transfer-leader`. Until then, use store-backup.timer.",
-                        probe.name());
-            }
-        }
+
         for (MemberProbe probe : described) {
             if (probe.isVoter() && probe.setting("backup.target").isEmpty()) {
                 report.warn(

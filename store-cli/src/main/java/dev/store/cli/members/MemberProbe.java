@@ -1,6 +1,5 @@
 package dev.store.cli.members;
 
-import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.DiagnoseRequest;
 import dev.store.api.v1.DiagnoseResponse;
@@ -89,8 +88,7 @@ record MemberProbe(
             report.unchecked(check, "an embedded node reports no settings", "Use `store server` in production.", name);
         } else if (ExitCode.of(error.code()) == ExitCode.DENIED) {
             report.unchecked(check, "permission denied", "Use a role with `read` on the cluster.", name);
-        } else if (error.code() == ErrorCode.UNIMPLEMENTED) {
-            report.unchecked(check, "the member's version is too old", "Run this again after the upgrade.", name);
+
         } else {
             report.unchecked(
                     check,

@@ -188,12 +188,7 @@ final class Importer {
             throw switch (e.code()) {
                 case VERSION_CONFLICT -> Target.changed(" during the migration (" + message + ")");
                 case PERMISSION_DENIED -> denied(message);
-                case UNIMPLEMENTED ->
-                    new LocalFailure(
-                            e.code().name(),
-                            message,
-                            "A migration needs feature level 12: upgrade all members, and remove cluster.max-feature-level.",
-                            ExitCode.of(e.code()));
+
                 default -> e;
             };
         }

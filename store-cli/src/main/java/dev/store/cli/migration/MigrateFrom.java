@@ -79,12 +79,6 @@ final class MigrateFrom extends CallCommand {
     String zookeeperTarget;
 
     @Option(
-            names = "--max-sequence",
-            paramLabel = "N",
-            description = "Deprecated and ignored: sequence counters of any size are copied.")
-    int maxSequence = 1_000_000;
-
-    @Option(
             names = "--ttl",
             paramLabel = "PATH=DURATION",
             description = "For ZooKeeper: these znodes have a TTL, as in '/tokens/*=60s'. Repeatable.")
@@ -159,7 +153,6 @@ final class MigrateFrom extends CallCommand {
                 "--ttl and --container are only for zookeeper");
         require(!catalog || !noCatalog, "--catalog and --no-catalog cannot be combined");
         require(kind == Kind.consul || !(catalog || noCatalog), "--catalog and --no-catalog are only for consul");
-        require(maxSequence >= 0, "--max-sequence: " + maxSequence + " (expected: 0 or more)");
         require(
                 kind == Kind.consul || namespace.equals("default"),
                 "a namespace can be chosen only for consul, because clients of " + kind + " cannot select one");

@@ -1,7 +1,5 @@
 package dev.store.cli.services;
 
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.api.text.ListText;
 import dev.store.api.v1.Balancing;
 import dev.store.api.v1.OutlierPolicy;
@@ -11,7 +9,6 @@ import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.SetPolicyRequest;
 import dev.store.api.v1.SetPolicyResponse;
-import dev.store.api.v1.StatusRequest;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
@@ -52,7 +49,6 @@ import picocli.CommandLine.Parameters;
             "  store service policy payments --clear"
         })
 final class ServicePolicyCommand extends CallCommand {
-    private static final int FAILOVER_LEVEL = 14;
 
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name. The service need not have instances.")
     String service = "";
@@ -304,24 +300,11 @@ final class ServicePolicyCommand extends CallCommand {
         if (policy != null) {
             request.setPolicy(policy);
         }
-        if (policy != null && policy.getFailoverCount() + policy.getStandbyForCount() > 0) {
-            requireFailover(client);
-        }
+
         SetPolicyResponse response = client.unary(Methods.setPolicy(), request.build());
         response.getWarningsList()
                 .forEach(warning -> context.err().println("store: warning: " + Text.escapeControls(warning)));
         return printConfirmation(policy == null ? "cleared" : "set", response.getHeader());
-    }
-
-    /** An older member would store the fields, and ignore them. */
-    private static void requireFailover(BlockingClient client) {
-        int supported = client.unary(Methods.status(), StatusRequest.getDefaultInstance())
-                .getFeatureLevel()
-                .getSupported();
-        if (supported < FAILOVER_LEVEL) {
-            throw new StoreException(
-                    ErrorCode.UNIMPLEMENTED, "this member's version has no failover; upgrade the cluster first");
-        }
     }
 
     private int show(BlockingClient client) throws IOException {

@@ -1,7 +1,5 @@
 package dev.store.cli.services;
 
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.ResolveResponse;
@@ -136,10 +134,7 @@ final class ServiceResolve extends CallCommand {
         statuses.forEach(status -> request.addStatuses(ServiceText.status("--status", status)));
         read.options().ifPresent(request::setRead);
         ResolveResponse response = client.unary(Methods.resolve(), request.build());
-        if (!response.getFromRegion().equals(fromRegion)) {
-            throw new StoreException(
-                    ErrorCode.UNIMPLEMENTED, "this member's version has no regions; upgrade the cluster first");
-        }
+
         print(response);
         return response.getInstancesCount() > 0 ? ExitCode.OK : ExitCode.NO;
     }

@@ -1,6 +1,5 @@
 package dev.store.cli.traffic;
 
-import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.XdsRolloutRequest;
 import dev.store.api.v1.XdsRolloutResponse;
@@ -72,9 +71,7 @@ public final class RolloutWait {
                 status = client.unary(XdsMethods.rollout(), change);
                 done = status.getPending() == 0 && (status.getSilentMembersCount() == 0 || status.getRejected() > 0);
             } catch (StoreException e) {
-                error = e.code() == ErrorCode.UNIMPLEMENTED && !e.details().containsKey("setting")
-                        ? "the member is too old to report it; upgrade the cluster"
-                        : String.valueOf(e.getMessage());
+                error = String.valueOf(e.getMessage());
                 done = ExitCode.of(e.code()) != ExitCode.UNAVAILABLE;
             }
             if (done || System.nanoTime() - deadline >= 0 || !pause()) {

@@ -1,6 +1,5 @@
 package dev.store.cli.traffic;
 
-import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficExplainResponse;
@@ -59,9 +58,7 @@ final class SubscriberWarnings {
                         + String.join(", ", response.getSilentMembersList()));
             }
         } catch (StoreException e) {
-            if (e.code() != ErrorCode.UNIMPLEMENTED) {
-                warn.accept("cannot check which subscribers apply the policy: " + e.getMessage());
-            }
+            warn.accept("cannot check which subscribers apply the policy: " + e.getMessage());
         }
     }
 

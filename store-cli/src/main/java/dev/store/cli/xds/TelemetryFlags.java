@@ -69,11 +69,4 @@ final class TelemetryFlags {
         }
         return request;
     }
-
-    /** Whether a bootstrap file has these options. A member of an older version ignores them. */
-    boolean areIn(String file) {
-        return (accessLogs.isEmpty() || file.contains("store.access_logs"))
-                && (metrics.isEmpty() || file.contains("store.metrics"))
-                && (otlp.isEmpty() || file.contains("store.otlp"));
-    }
 }

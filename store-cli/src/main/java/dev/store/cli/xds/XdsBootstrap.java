@@ -1,7 +1,5 @@
 package dev.store.cli.xds;
 
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsClientType;
 import dev.store.cli.call.BlockingClient;
@@ -214,14 +212,7 @@ final class XdsBootstrap extends CallCommand {
                 .setServerName(security.getOrDefault("STORE_SERVER_NAME", ""))
                 .build();
         String file = grpcClient.unary(XdsMethods.bootstrap(), request).getText();
-        if (!telemetry.areIn(file)
-                || (!gateway.isEmpty() && !file.contains("\"gateway\""))
-                || (!tcp.isEmpty() && !file.contains("\"tcp\""))
-                || (!apps.isEmpty() && !file.contains("\"apps\""))) {
-            throw new StoreException(
-                    ErrorCode.NOT_READY,
-                    "this member does not support gateways, sidecars or proxy telemetry; finish the upgrade");
-        }
+
         context.print(file);
         printNotes(request, file, security);
         return ExitCode.OK;

@@ -92,16 +92,16 @@ class ChecklistTest {
     }
 
     @Test
-    void aMemberThatIsTooOldToReportItsSettingsDoesNotPass() {
-        StoreException unknownCall = new StoreException(ErrorCode.UNIMPLEMENTED, "Diagnose");
+    void aMemberThatDoesNotReportItsSettingsDoesNotPass() {
+        StoreException failure = new StoreException(ErrorCode.UNREACHABLE, "Diagnose");
 
         new Checklist(
                         cluster(new MemberProbe(
-                                "n1", status.build(), DiagnoseResponse.getDefaultInstance(), unknownCall, 0, 0)),
+                                "n1", status.build(), DiagnoseResponse.getDefaultInstance(), failure, 0, 0)),
                         report)
                 .run();
 
-        assertThat(String.join("\n", report.lines())).contains("version is too old", "settings: unchecked");
+        assertThat(String.join("\n", report.lines())).contains("no response", "settings: unchecked");
         assertThat(report.passed()).isFalse();
     }
 

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * members until the newest level is in effect.
  *
  * <p>An operator holds the level by limiting the level that a member reports. One such member is enough under any leader, and also
- * while it is down, because a member that does not respond counts as one of the first release.
+ * while it is down, because a member that does not respond agrees to no new level.
  */
 final class FeatureLevelNegotiator {
     private static final Logger LOG = LoggerFactory.getLogger(FeatureLevelNegotiator.class);
@@ -39,7 +39,7 @@ final class FeatureLevelNegotiator {
     private final KeyspaceHolder holder;
     private final RaftPort raft;
     private final int maxLevel;
-    private volatile Finding finding = new Finding(FeatureLevel.FIRST, System.nanoTime());
+    private volatile Finding finding = new Finding(FeatureLevel.MINIMUM, System.nanoTime());
 
     private record Finding(int level, long atNanos) {}
 
@@ -52,18 +52,13 @@ final class FeatureLevelNegotiator {
 
     /** Sets the feature level of an entry that this leader is about to propose. */
     void stamp(LogBatch.Builder entry) {
-        int level = holder.with(Keyspace::featureLevel);
+        int level = Math.max(FeatureLevel.MINIMUM, holder.with(Keyspace::featureLevel));
         Finding found = finding;
         if (found.level > level && System.nanoTime() - found.atNanos < VALID_NANOS) {
             level = found.level;
         }
-        if (level > FeatureLevel.FIRST) {
-            entry.setLevel(level);
-        }
-        if (level >= FeatureLevel.FLEET) {
-            entry.setHeapFactor(HeapScale.factor());
-        }
-        if (level >= FeatureLevel.CLEANUP && HeapScale.limitDivisor() > 1) {
+        entry.setLevel(level).setHeapFactor(HeapScale.factor());
+        if (HeapScale.limitDivisor() > 1) {
             entry.setHeapDivisor(HeapScale.limitDivisor());
         }
     }
@@ -75,7 +70,7 @@ final class FeatureLevelNegotiator {
 
     private void repeat(ScheduledExecutorService background, Duration interval) {
         try {
-            if (holder.with(Keyspace::featureLevel) >= maxLevel) {
+            if (Math.max(FeatureLevel.MINIMUM, holder.with(Keyspace::featureLevel)) >= maxLevel) {
                 return;
             }
             poll();
@@ -115,13 +110,13 @@ final class FeatureLevelNegotiator {
 
     private CompletableFuture<Integer> levelOf(RaftPeer member) {
         if (member.getClientAddress() == null) {
-            return CompletableFuture.completedFuture(FeatureLevel.FIRST);
+            return CompletableFuture.completedFuture(FeatureLevel.MINIMUM);
         }
         return raft.endpoints()
                 .at(member.getClientAddress())
                 .stateHashes()
                 .completeOnTimeout(StateHashes.getDefaultInstance(), TIMEOUT_MS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> StateHashes.getDefaultInstance())
-                .thenApply(response -> Math.max(FeatureLevel.FIRST, response.getLevel()));
+                .thenApply(StateHashes::getLevel);
     }
 }

@@ -18,6 +18,7 @@ import dev.store.raft.SnapshotFile;
 import dev.store.raft.WriteTraceListener;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.consensus.leadership.KeepAliveBatcher;
+import dev.store.raft.consensus.leadership.RetrySafety;
 import dev.store.raft.consensus.proposal.WriteMemory;
 import dev.store.raft.consensus.read.LinearizableReads;
 import dev.store.raft.consensus.read.ReadYourWrites;
@@ -143,11 +144,6 @@ public final class RatisReplica implements Replica {
     }
 
     @Override
-    public int maxFeatureLevel() {
-        return core.status().maxFeatureLevel();
-    }
-
-    @Override
     public int featureLevel() {
         return core.holder().with(Keyspace::featureLevel);
     }
@@ -174,6 +170,7 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<CommandResult> propose(Command command, Duration atMost) {
+
         return writes.admit(command, () -> checkAndPropose(command, atMost));
     }
 
@@ -186,13 +183,30 @@ public final class RatisReplica implements Replica {
         });
     }
 
-    private <T> CompletableFuture<T> callLeader(Duration wait, Function<MemberCalls, CompletableFuture<T>> call) {
-        return core.progress().admit(false, () -> core.leader().call(wait, call));
+    private <T> CompletableFuture<T> callLeader(
+            Duration wait, RetrySafety safety, Function<MemberCalls, CompletableFuture<T>> call) {
+        return core.progress().admit(false, () -> core.leader().call(wait, safety, call));
     }
 
     private CompletableFuture<CommandResult> proposeAdmitted(Command command, Duration atMost) {
+        Duration wait = shorter(timeout, atMost);
+        if (core.gate().isOpen()) {
+            return send(command, wait);
+        }
+        return send(ReplicaCore.noOp(), wait)
+                .thenCompose(result -> core.linearizableReads().await(wait))
+                .thenCompose(applied -> core.gate().isOpen()
+                        ? send(command, wait)
+                        : CompletableFuture.failedFuture(new StoreException(
+                                ErrorCode.NOT_READY, core.gate().problem())));
+    }
+
+    private CompletableFuture<CommandResult> send(Command command, Duration wait) {
         return core.leader()
-                .call(shorter(timeout, atMost), member -> member.propose(command))
+                .call(
+                        wait,
+                        command.hasOperation() ? RetrySafety.DEDUPLICATED : RetrySafety.UNSAFE,
+                        member -> member.propose(command))
                 .thenCompose(result -> {
                     if (result.hasObservedDenial()) {
                         observedDenials.accept(command, result.getObservedDenial());
@@ -255,8 +269,11 @@ public final class RatisReplica implements Replica {
                 .heartbeats()
                 .observe(core.local()
                         .currentTerm()
-                        .thenCompose(own ->
-                                core.leader().call(timeout, member -> member.keepAlive(own, namespace, leaseIds))));
+                        .thenCompose(own -> core.leader()
+                                .call(
+                                        timeout,
+                                        RetrySafety.IDEMPOTENT,
+                                        member -> member.keepAlive(own, namespace, leaseIds))));
     }
 
     @Override
@@ -276,7 +293,7 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<TimeToLiveReply> timeToLive(String namespace, long leaseId) {
-        return callLeader(timeout, member -> member.timeToLive(namespace, leaseId));
+        return callLeader(timeout, RetrySafety.IDEMPOTENT, member -> member.timeToLive(namespace, leaseId));
     }
 
     @Override
@@ -312,7 +329,7 @@ public final class RatisReplica implements Replica {
                     ErrorCode.UNSAFE_MEMBERSHIP, options.loneFounding().get()));
         }
         Duration longest = shorter(timeout.multipliedBy(3), atMost);
-        return callLeader(longest, member -> member.changeMembership(change));
+        return callLeader(longest, RetrySafety.AWAITED, member -> member.changeMembership(change));
     }
 
     @Override
@@ -322,7 +339,8 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<String> transferLeadership(Asker asker, String name, Duration atMost) {
-        return callLeader(shorter(timeout, atMost), member -> member.transferLeadership(asker, name));
+        return callLeader(
+                shorter(timeout, atMost), RetrySafety.AWAITED, member -> member.transferLeadership(asker, name));
     }
 
     @Override
@@ -337,13 +355,9 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<SnapshotFile> writeSnapshot(Path file) {
-        if (core.applied().index() > 0) {
-            return core.housekeeping().writeSnapshot(file);
-        }
-        // Ratis takes no snapshot at index 0, which is where a cluster stays until its first write.
-        return core.leader()
-                .call(timeout, member -> member.propose(ReplicaCore.noOp()))
-                .thenCompose(result -> core.applied().awaitIndex(1, timeout))
+        // Ratis takes no snapshot at index 0. A new cluster leaves it with the entry that sets its feature level.
+        return core.applied()
+                .awaitIndex(1, timeout)
                 .thenCompose(applied -> core.housekeeping().writeSnapshot(file));
     }
 

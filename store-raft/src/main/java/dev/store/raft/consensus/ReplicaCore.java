@@ -69,6 +69,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     private final CommitNotifier commitNotifier;
     private final RestoredCluster restored;
     private final FeatureLevelNegotiator levels;
+    private final FeatureLevelGate gate;
     private final Proposer proposer;
     private final Membership membership;
     private final CaughtUpMembers caughtUpMembers;
@@ -139,6 +140,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                 dependencies.clock(),
                 () -> holder.with(Keyspace::incarnation).clusterId());
         this.levels = new FeatureLevelNegotiator(leadership, holder, raft, options.maxFeatureLevel());
+        this.gate = new FeatureLevelGate(() -> holder.with(Keyspace::featureLevel), this::proposeNoOp);
         this.proposer = newProposer(name);
         this.membership = new Membership(
                 raft, appenders, new VoterProbe(raft.endpoints(), raft.self()), options.timings(), this::appendNoOp);
@@ -192,7 +194,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         return new ReplicaStatus(
                 options,
                 dependencies.version(),
-                new ReplicaStatus.Dependencies(raft, leadership, holder, applied, machine, snapshots, disk, progress));
+                new ReplicaStatus.Dependencies(
+                        raft, leadership, holder, applied, machine, snapshots, disk, progress, gate));
     }
 
     private LiveDirectories newLiveDirectories() {
@@ -256,12 +259,16 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         periodicWork.start(threads);
         housekeeping.start();
         damage.start();
-        levels.start(threads.background(), options.timings().waits().featureLevelPoll());
+        levels.start(threads.background(), Duration.ofSeconds(1));
     }
 
     /** Appends a no-op entry. */
     private void appendNoOp() {
         var _ = commitNoOp();
+    }
+
+    private void proposeNoOp() {
+        var _ = leader.callOnce(member -> member.propose(noOp()));
     }
 
     private CompletableFuture<?> commitNoOp() {
@@ -298,7 +305,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     public void leaderReady() {
         leadership.gain(raft.division().getInfo().getCurrentTerm());
         commitNotifier.settled();
-        if (!restored.hasBegun()) {
+        if (!restored.hasBegun() || !gate.isOpen()) {
             appendNoOp();
         }
     }
@@ -355,6 +362,14 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
 
     ReplicaOptions options() {
         return options;
+    }
+
+    FeatureLevelGate gate() {
+        return gate;
+    }
+
+    Leadership leadership() {
+        return leadership;
     }
 
     RestoredCluster restored() {

@@ -53,6 +53,7 @@ final class ReplicaStatus {
     private final SnapshotStore snapshots;
     private final DiskSpace disk;
     private final ProgressMonitor progress;
+    private final FeatureLevelGate gate;
     private final Path logDirectory;
     private final long startedAt = System.nanoTime();
     private final Readiness readiness = new Readiness();
@@ -61,6 +62,7 @@ final class ReplicaStatus {
     private final Map<String, Long> memberIds = new ConcurrentHashMap<>();
 
     private volatile boolean keepsUp;
+    private volatile boolean awaitsLevel;
     private volatile long logBytes;
 
     ReplicaStatus(ReplicaOptions options, String version, Dependencies dependencies) {
@@ -78,6 +80,7 @@ final class ReplicaStatus {
         this.snapshots = dependencies.snapshots();
         this.disk = dependencies.disk();
         this.progress = dependencies.progress();
+        this.gate = dependencies.gate();
         this.logDirectory = DataDirectory.logDirectory(options);
     }
 
@@ -90,11 +93,8 @@ final class ReplicaStatus {
             StoreStateMachine machine,
             SnapshotStore snapshots,
             DiskSpace disk,
-            ProgressMonitor progress) {}
-
-    int maxFeatureLevel() {
-        return maxFeatureLevel;
-    }
+            ProgressMonitor progress,
+            FeatureLevelGate gate) {}
 
     /** Measures the size of the log. Disk access may hang, so status requests use the last measurement. */
     void measure() {
@@ -105,7 +105,7 @@ final class ReplicaStatus {
     boolean updateReadiness() {
         RaftServer.Division division = raft.division();
         DivisionInfo info = division.getInfo();
-        keepsUp = readiness.update(
+        boolean current = readiness.update(
                 new Readiness.Sample(
                         leadership.leading() || otherLeader() != null,
                         info.getCurrentTerm(),
@@ -113,6 +113,11 @@ final class ReplicaStatus {
                         applied.index(),
                         division.getRaftLog().getLastCommittedIndex()),
                 System.nanoTime());
+        if (current) {
+            gate.check();
+        }
+        awaitsLevel = current && !gate.isOpen();
+        keepsUp = current && !awaitsLevel;
         return keepsUp;
     }
 
@@ -210,6 +215,8 @@ final class ReplicaStatus {
         List<String> problems = new ArrayList<>();
         if (info.leader() == null) {
             problems.add("no leader is known");
+        } else if (awaitsLevel) {
+            problems.add(gate.problem());
         } else if (!info.ready() && (progress.keepsUp() || info.appliedIndex() < info.committedIndex())) {
             problems.add("catching up: applied " + info.appliedIndex() + " of " + info.committedIndex());
         }

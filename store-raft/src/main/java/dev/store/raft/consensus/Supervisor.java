@@ -4,7 +4,6 @@ import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.log.LogDamage;
 import dev.store.raft.consensus.transport.FounderGuard;
 import dev.store.raft.storage.DamageException;
-import java.io.IOException;
 import java.util.Collection;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
@@ -61,28 +60,6 @@ final class Supervisor {
         return damage == null ? null : new DamageException(damage);
     }
 
-    /**
-     * Handles a leader of an older version, which adds members by name instead of by Raft id. A member with an empty
-     * log may adopt its name as its id. It must then restart, because Ratis cannot change the id of a running server.
-     */
-    private @Nullable String unknownId(RaftServer.Division division) {
-        if (division.getRaftLog().getNextIndex() > 0
-                || !core.options().initialMembers().isEmpty()
-                || !core.raft()
-                        .recipientCheck()
-                        .addedByNameFor(core.options().timings().waits().addedByName())) {
-            return null;
-        }
-        try {
-            DataDirectory.useNameAsRaftId(core.options().dataDirectory());
-        } catch (IOException e) {
-            return "cannot write to the data directory: " + e;
-        }
-        return "member \"" + core.options().self().name()
-                + "\" is being added by a leader of an older version: start it"
-                + " again, and add it again if that leader gave up";
-    }
-
     private @Nullable String problem() {
         RaftServer.Division division = core.raft().division();
         boolean removed = removed(division);
@@ -94,10 +71,7 @@ final class Supervisor {
         if (dead(state)) {
             return closed(removed);
         }
-        String unknown = unknownId(division);
-        if (unknown != null) {
-            return unknown;
-        }
+
         long index = division.getRaftLog().getNextIndex();
         if (index != lastIndex || !removed) {
             lastIndex = index;

@@ -50,7 +50,7 @@ public interface Keyspace extends AutoCloseable {
 
     /** The highest {@link FeatureLevel} of any applied entry. Later entries never have a lower one. */
     default int featureLevel() {
-        return FeatureLevel.FIRST;
+        return ApplyRules.FIRST.level();
     }
 
     /** The RBAC state: users, roles and tokens. */

@@ -15,13 +15,13 @@ public enum RecordKind {
     CHECK('k'),
     /** The policy of a service: service. */
     SERVICE('s'),
-    /** An operator's drain and weight of an instance, from feature level 8: service, node, id. */
+    /** An operator's drain and weight of an instance: service, node, id. */
     OVERRIDE('d'),
     /** The head record of a configuration entry, which names its latest version: group, name. */
     CONFIG('c'),
-    /** The archived head record of a deleted entry, from feature level 11: group, name. */
+    /** The archived head record of a deleted entry: group, name. */
     CONFIG_DELETED('D'),
-    /** The highest version numbers of purged entries, from feature level 11: no parts, or one for the cluster's table. */
+    /** The highest version numbers of purged entries: no parts, or one for the cluster's table. */
     VERSION_FLOORS('F'),
     /** A version of a configuration entry: group, name, number. */
     CONFIG_VERSION('v'),
@@ -31,11 +31,11 @@ public enum RecordKind {
     CONFIG_GRAY('g'),
     /** The retention policy for versions of configuration entries: group, name (empty for the group). */
     CONFIG_POLICY('p'),
-    /** An approval rule, from feature level 9: group and an empty name, or no parts for the whole namespace. */
+    /** An approval rule: group and an empty name, or no parts for the whole namespace. */
     APPROVAL_RULE('A'),
-    /** A change request, from feature level 9: number. */
+    /** A change request: number. */
     CHANGE_REQUEST('R'),
-    /** The write of an open change request, from feature level 9: number. */
+    /** The write of an open change request: number. */
     CHANGE_CONTENT('W'),
     /** An entry in the queue of a lock, semaphore or election: name, {@linkplain LockQueue queue}, token. */
     LOCK_WAITER('l'),
@@ -45,19 +45,19 @@ public enum RecordKind {
     BARRIER_PARTY('b'),
     /** A barrier or latch: name. */
     BARRIER('a'),
-    /** A ZooKeeper session, from feature level 10: number. */
+    /** A ZooKeeper session: number. */
     ZNODE_SESSION('S'),
-    /** A node of ZooKeeper's tree, from feature level 10: path. */
+    /** A node of ZooKeeper's tree: path. */
     ZNODE('X'),
-    /** The counts of a node's children, from feature level 10: path. */
+    /** The counts of a node's children: path. */
     ZNODE_CHILDREN('Y'),
-    /** The operations of the last ZooKeeper multi with several changes, from feature level 10: no parts. */
+    /** The operations of the last ZooKeeper multi with several changes: no parts. */
     ZNODE_MULTI('M'),
     /** An empty record that is written to create a first revision, for clients that treat revision 0 as none. */
     ORIGIN('e'),
-    /** What a namespace copies from another region, from feature level 14: region. */
+    /** What a namespace copies from another region: region. */
     REGION_IMPORT('I'),
-    /** The progress of one part of an import, from feature level 14: region, part. */
+    /** The progress of one part of an import: region, part. */
     REGION_SYNC('P'),
     /** A user: name. This and all following kinds exist only in the namespace {@code default}. */
     USER('u'),
@@ -71,11 +71,11 @@ public enum RecordKind {
     ACCESS_MODE('m'),
     /** The quota of a namespace: name of the namespace. */
     QUOTA('q'),
-    /** The encrypted data keys of secret entries, from feature level 9: no parts. */
+    /** The encrypted data keys of secret entries: no parts. */
     KEYRING('z'),
-    /** The link to another region, from feature level 14: region. */
+    /** The link to another region: region. */
     REGION_LINK('L'),
-    /** The evacuation of this region, from feature level 14: no parts. */
+    /** The evacuation of this region: no parts. */
     EVACUATION('E');
 
     private static final RecordKind[] KINDS = values();

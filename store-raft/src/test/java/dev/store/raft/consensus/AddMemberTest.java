@@ -12,7 +12,6 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.membership.Membership;
-import dev.store.raft.consensus.replication.RaftPort;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.MembershipChange;
 import java.io.IOException;
@@ -20,10 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.RaftPeer;
-import org.apache.ratis.protocol.RaftPeerId;
-import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.server.leader.LogAppender;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -106,33 +101,6 @@ class AddMemberTest {
             } while (!adding.isDone());
             adding.join();
             assertThat(second.isRunning()).isTrue();
-        }
-    }
-
-    @Test
-    void leaderOfAnOlderVersionMayAddAMemberByItsName() throws IOException {
-        try (Cluster cluster = Cluster.start(directory, 1, ShortWait.ADDED_BY_NAME)) {
-            cluster.put("n1", "k", "v");
-            cluster.start(cluster.address("n2"), List.of());
-            RaftPort older = cluster.replica("n1").core().raft();
-            RaftPeer named =
-                    RaftPort.as(RaftPeerRole.LISTENER, RaftPort.peer(RaftPeerId.valueOf("n2"), cluster.address("n2")));
-            var add = SetConfigurationRequest.Arguments.newBuilder()
-                    .setServersInNewConf(older.members())
-                    .setListenersInNewConf(List.of(named))
-                    .build();
-
-            var first = older.setConfiguration(add);
-            Cluster.await(
-                    "n2 to report a fatal error",
-                    () -> !cluster.node("n2").dependencies().fatal.isEmpty());
-            assertThat(cluster.node("n2").dependencies().fatal.get(0)).contains("start it again");
-            Cluster.await("the leader to give up", first::isDone);
-            cluster.stop("n2");
-            cluster.restart("n2");
-            assertThat(Cluster.get(older.setConfiguration(add)).isSuccess()).isTrue();
-
-            assertThat(cluster.read("n2", "k")).isEqualTo("v");
         }
     }
 

@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.raft.MemberCalls;
 import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.v1.LogBatch;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -14,6 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests {@link FeatureLevelNegotiator}. */
 @Timeout(90)
 class FeatureLevelNegotiatorTest {
+    private static final int NEXT = FeatureLevel.NEWEST + 1;
+
     private final AtomicInteger queries = new AtomicInteger();
 
     @TempDir
@@ -22,37 +28,38 @@ class FeatureLevelNegotiatorTest {
     @Test
     void theFeatureLevelRisesOnceTheLastMemberSupportsIt() {
         Cluster cluster = new Cluster(directory);
-        cluster.stored = true;
-        cluster.tuning = ShortWait.FEATURE_LEVEL_POLL;
-        cluster.calls = (name, member) -> name.equals("n3") ? ofTheFirstRelease(member) : member;
-        try (cluster) {
+        cluster.calls = (name, member) -> reporting(name.equals("n3") ? FeatureLevel.NEWEST : NEXT, member);
+        try (cluster;
+                ScheduledExecutorService background = Executors.newSingleThreadScheduledExecutor()) {
             cluster.start(3);
             cluster.transferLeadership("n1", "n1");
-            // The leader polls n3, and the others compare hashes with it. Most of these calls are polls.
-            Cluster.await("n3 to be asked", () -> queries.get() > 9);
-            cluster.putWithRetries("n1", "k", "by the old rules");
-            assertThat(level(cluster, cluster.leader())).isEqualTo(FeatureLevel.FIRST);
+            ReplicaCore leader = cluster.replica("n1").core();
+            FeatureLevelNegotiator levels =
+                    new FeatureLevelNegotiator(leader.leadership(), leader.holder(), leader.raft(), NEXT);
+            levels.start(background, Duration.ofMillis(20));
+            Cluster.await("the members to be asked", () -> queries.get() > 20);
+            assertThat(stamped(levels)).isEqualTo(FeatureLevel.NEWEST);
 
-            cluster.calls = (name, member) -> member;
-            Cluster.await("the new feature level", () -> {
-                cluster.putWithRetries("n1", "k", "value");
-                return cluster.nodes.keySet().stream().allMatch(name -> level(cluster, name) == FeatureLevel.NEWEST);
-            });
+            cluster.calls = (name, member) -> reporting(NEXT, member);
+
+            Cluster.await("the next feature level", () -> stamped(levels) == NEXT);
         }
     }
 
-    private static int level(Cluster cluster, String name) {
-        return cluster.node(name).dependencies().featureLevel.getAsInt();
+    private static int stamped(FeatureLevelNegotiator levels) {
+        LogBatch.Builder entry = LogBatch.newBuilder();
+        levels.stamp(entry);
+        return entry.getLevel();
     }
 
-    private MemberCalls ofTheFirstRelease(MemberCalls member) {
+    private MemberCalls reporting(int level, MemberCalls member) {
         return (MemberCalls) Proxy.newProxyInstance(
                 MemberCalls.class.getClassLoader(), new Class<?>[] {MemberCalls.class}, (proxy, method, arguments) -> {
                     if (method.getName().equals("stateHashes")) {
                         queries.incrementAndGet();
                         return member.stateHashes()
                                 .thenApply(response ->
-                                        response.toBuilder().clearLevel().build());
+                                        response.toBuilder().setLevel(level).build());
                     }
                     return method.invoke(member, arguments);
                 });

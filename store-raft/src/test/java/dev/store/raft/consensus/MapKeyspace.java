@@ -7,6 +7,7 @@ import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnResult;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.keyspace.AppliedListener;
+import dev.store.raft.keyspace.ApplyRules;
 import dev.store.raft.keyspace.ClusterIncarnation;
 import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.KeyEvent;
@@ -56,6 +57,7 @@ final class MapKeyspace implements Keyspace {
     private long wallTimeMs;
     private long leaseTimeMs;
     private long hash;
+    private int level = ApplyRules.FIRST.level();
     private boolean closed;
     private int skipped;
     private boolean broken;
@@ -100,6 +102,11 @@ final class MapKeyspace implements Keyspace {
     }
 
     @Override
+    public synchronized int featureLevel() {
+        return level;
+    }
+
+    @Override
     public AccessTable access() {
         return AccessTable.empty();
     }
@@ -116,6 +123,7 @@ final class MapKeyspace implements Keyspace {
         if (position.index() != applied.index() + 1) {
             throw new IllegalStateException("position: " + position + " (expected: after " + applied + ")");
         }
+        level = Math.max(level, batch.getLevel());
         wallTimeMs = Math.max(wallTimeMs, batch.getWallTimeMs());
         leaseTimeMs = Math.max(leaseTimeMs, batch.getLeaseTimeMs());
         List<CommandResult> results = new ArrayList<>();
@@ -279,6 +287,7 @@ final class MapKeyspace implements Keyspace {
             out.writeLong(wallTimeMs);
             out.writeLong(leaseTimeMs);
             out.writeLong(hash);
+            out.writeInt(level);
             out.writeInt(records.size());
             for (Map.Entry<ByteString, KeyRecord> entry : records.entrySet()) {
                 write(out, entry.getKey());
@@ -297,6 +306,7 @@ final class MapKeyspace implements Keyspace {
             wallTimeMs = in.readLong();
             leaseTimeMs = in.readLong();
             hash = in.readLong();
+            level = in.readInt();
             int count = in.readInt();
             for (int i = 0; i < count; i++) {
                 ByteString key = read(in);

@@ -13,7 +13,6 @@ import dev.store.raft.v1.AddLearnerChange;
 import dev.store.raft.v1.MembershipChange;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -48,8 +47,6 @@ class ReplacementTest {
 
             assertThat(quorum(cluster, leader).voters()).containsExactlyInAnyOrder("n1", "n2", "n3");
             assertThat(cluster.replica(lost).info().ready()).isFalse();
-            assertThat(cluster.replica(lost).core().raft().recipientCheck().addedByNameFor(Duration.ZERO))
-                    .isFalse();
 
             cluster.start(cluster.address("n4"), List.of());
             Cluster.get(cluster.replica(leader).changeMembership(add(cluster.address("n4"))));

@@ -9,9 +9,7 @@ import java.util.function.UnaryOperator;
 /** Shortens one of the {@link Waits}. Use it only in a test that waits for that time to pass, never where a call must beat it. */
 enum ShortWait implements UnaryOperator<ReplicaOptions> {
     JOINER_RESPONSE,
-    ADDED_BY_NAME,
-    NO_LEADER_REPORT,
-    FEATURE_LEVEL_POLL;
+    NO_LEADER_REPORT;
 
     private static final Duration SHORT = Duration.ofMillis(100);
 
@@ -21,9 +19,7 @@ enum ShortWait implements UnaryOperator<ReplicaOptions> {
         Waits usual = timings.waits();
         Waits waits = new Waits(
                 this == JOINER_RESPONSE ? SHORT : usual.joinerResponse(),
-                this == ADDED_BY_NAME ? SHORT : usual.addedByName(),
-                this == NO_LEADER_REPORT ? SHORT : usual.noLeaderReport(),
-                this == FEATURE_LEVEL_POLL ? SHORT : usual.featureLevelPoll());
+                this == NO_LEADER_REPORT ? SHORT : usual.noLeaderReport());
         return new ReplicaOptions(
                 options.self(),
                 options.groupId(),

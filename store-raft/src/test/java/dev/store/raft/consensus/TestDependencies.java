@@ -17,7 +17,6 @@ import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.IntSupplier;
 
 /** The dependencies of a replica under test, which record how the replica uses them. */
 final class TestDependencies {
@@ -32,8 +31,6 @@ final class TestDependencies {
 
     /** Whether the keyspace is the real one, on RocksDB. */
     private final boolean stored;
-    /** Supplies the keyspace's feature level. */
-    volatile IntSupplier featureLevel = () -> 0;
 
     TestDependencies(MemberClients members, boolean stored) {
         this.members = members;
@@ -64,7 +61,6 @@ final class TestDependencies {
                                         e -> handler.fatal("" + e, e),
                                         handler::found),
                                 new StoredKeyspace.Observers(applied, keeper, Runnable::run, e -> fatal.add("" + e)));
-                        featureLevel = keyspace::featureLevel;
                         return keyspace;
                     }
                     MapKeyspace keyspace = MapKeyspace.open(directory, applied);

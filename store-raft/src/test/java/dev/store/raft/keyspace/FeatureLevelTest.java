@@ -38,24 +38,21 @@ class FeatureLevelTest {
 
     @Test
     void theHeapFactorCountsOnlyFromItsLevel() {
-        LogBatch.Builder batch = LogBatch.newBuilder().setHeapFactor(8);
+        LogBatch batch = LogBatch.newBuilder().setHeapFactor(8).build();
 
-        assertThat(FeatureLevel.heapFactor(
-                        batch.setLevel(FeatureLevel.FLEET - 1).build()))
-                .isOne();
-        assertThat(FeatureLevel.heapFactor(batch.setLevel(FeatureLevel.FLEET).build()))
-                .isEqualTo(8);
-        assertThat(FeatureLevel.heapFactor(batch.clearHeapFactor().build())).isOne();
+        assertThat(new ApplyRules(OldLevels.FLEET - 1).heapFactor(batch)).isOne();
+        assertThat(new ApplyRules(OldLevels.FLEET).heapFactor(batch)).isEqualTo(8);
+        assertThat(ApplyRules.NEWEST.heapFactor(LogBatch.getDefaultInstance())).isOne();
     }
 
     @Test
     void anAppliedLevelIsPermanentAndSurvivesARestart() {
-        assertThat(test.keyspace.featureLevel()).isEqualTo(FeatureLevel.FIRST);
-        apply(FeatureLevel.BOUNDED, put("a", "1"));
+        assertThat(test.keyspace.featureLevel()).isEqualTo(OldLevels.FIRST);
+        apply(OldLevels.BOUNDED, put("a", "1"));
         apply(0, put("a", "2"));
 
-        assertThat(test.keyspace.featureLevel()).isEqualTo(FeatureLevel.BOUNDED);
-        assertThat(new TestKeyspace(store).keyspace.featureLevel()).isEqualTo(FeatureLevel.BOUNDED);
+        assertThat(test.keyspace.featureLevel()).isEqualTo(OldLevels.BOUNDED);
+        assertThat(new TestKeyspace(store).keyspace.featureLevel()).isEqualTo(OldLevels.BOUNDED);
     }
 
     @Test
@@ -72,26 +69,26 @@ class FeatureLevelTest {
         Txn.Builder keep = Txn.newBuilder();
         for (int i = 0; i < keys; i++) {
             apply(
-                    FeatureLevel.BOUNDED,
+                    OldLevels.BOUNDED,
                     command(Put.newBuilder().setKey(bytes("k" + i)).setValue(LARGE)));
             keep.addThen(TxnOp.newBuilder()
                     .setPut(Put.newBuilder().setKey(bytes("k" + i)).setKeepValue(true)));
         }
         long before = test.keyspace.revision();
 
-        CommandResult refused = apply(FeatureLevel.BOUNDED, as(7, 1, txn(keep))).get(0);
+        CommandResult refused = apply(OldLevels.BOUNDED, as(7, 1, txn(keep))).get(0);
         assertThat(refused.getFailure().getCode()).isEqualTo(ErrorCode.TOO_LARGE.name());
         assertThat(test.keyspace.revision()).isEqualTo(before);
 
         keep.removeThen(0);
-        assertThat(apply(FeatureLevel.BOUNDED, txn(keep)).get(0).hasTxn()).isTrue();
+        assertThat(apply(OldLevels.BOUNDED, txn(keep)).get(0).hasTxn()).isTrue();
     }
 
     @Test
     void resultsThatAreTooLargeTogetherFailAndCanBeRetried() {
         for (int i = 0; i < 3; i++) {
             apply(
-                    FeatureLevel.BOUNDED,
+                    OldLevels.BOUNDED,
                     command(Put.newBuilder().setKey(bytes("k" + i)).setValue(LARGE)));
         }
         List<Command> reads = new ArrayList<>();
@@ -99,7 +96,7 @@ class FeatureLevelTest {
             reads.add(as(
                     7, i + 1, txn(Txn.newBuilder().addThen(rangeOp(prefix("k"))).addThen(putOp("n" + i, "1")))));
         }
-        List<CommandResult> responses = apply(FeatureLevel.BOUNDED, reads.toArray(Command[]::new));
+        List<CommandResult> responses = apply(OldLevels.BOUNDED, reads.toArray(Command[]::new));
 
         assertThat(responses.stream()
                         .mapToLong(CommandResult::getSerializedSize)
@@ -108,23 +105,23 @@ class FeatureLevelTest {
         CommandResult last = responses.get(69);
         assertThat(last.getFailure().getCode()).isEqualTo(ErrorCode.OVERLOADED.name());
         assertThat(test.get("n69")).isEmpty();
-        assertThat(apply(FeatureLevel.BOUNDED, reads.get(69)).get(0).hasTxn()).isTrue();
+        assertThat(apply(OldLevels.BOUNDED, reads.get(69)).get(0).hasTxn()).isTrue();
         assertThat(test.get("n69")).isPresent();
     }
 
     @Test
     void anErrorTextIsStoredForRetriesButNotHashed() {
         Command failing = as(7, 1, revoke(5));
-        CommandResult first = apply(FeatureLevel.BOUNDED, failing).get(0);
+        CommandResult first = apply(OldLevels.BOUNDED, failing).get(0);
         long hash = test.keyspace.stats().stateHash();
 
         assertThat(first.getFailure().getMessage()).contains("lease_id: 5");
-        assertThat(apply(FeatureLevel.BOUNDED, failing)).containsExactly(first);
+        assertThat(apply(OldLevels.BOUNDED, failing)).containsExactly(first);
         assertThat(new TestKeyspace(store).apply(failing)).isEqualTo(first);
 
         // The same failure for another lease differs only in the error text.
         TestKeyspace other = new TestKeyspace(new MemoryStore());
-        other.keyspace.apply(new LogPosition(1, 0), batch(FeatureLevel.BOUNDED, as(7, 1, revoke(6))));
+        other.keyspace.apply(new LogPosition(1, 0), batch(OldLevels.BOUNDED, as(7, 1, revoke(6))));
         assertThat(other.keyspace.stats().stateHash()).isEqualTo(hash);
         TestKeyspace old = new TestKeyspace(new MemoryStore());
         old.keyspace.apply(new LogPosition(1, 0), batch(0, as(7, 1, revoke(6))));
@@ -136,7 +133,7 @@ class FeatureLevelTest {
         apply(0, grant(3, 5_000), put("a", "1", 3));
         Txn.Builder deletions = Txn.newBuilder().addThen(deleteOp(prefix("a"))).addThen(putOp("b", "1"));
         assertThat(apply(0, txn(deletions)).get(0).hasTxn()).isTrue();
-        assertThat(new EntryBudget(FeatureLevel.FIRST).isBounded()).isFalse();
+        assertThat(new EntryBudget(ApplyRules.FIRST).isBounded()).isFalse();
     }
 
     private List<CommandResult> apply(int level, Command... commands) {

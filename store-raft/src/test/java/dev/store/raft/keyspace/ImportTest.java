@@ -25,7 +25,7 @@ class ImportTest {
 
     @BeforeEach
     void fill() {
-        test.level = FeatureLevel.IMPORT;
+        test.level = OldLevels.IMPORT;
         for (int i = 1; i <= 5; i++) {
             test.apply(Commands.put("own", "v" + i));
         }
@@ -139,7 +139,7 @@ class ImportTest {
 
     @Test
     void belowItsFeatureLevelTheCommandFailsAsOnAnOlderMember() {
-        test.level = FeatureLevel.CLEANUP;
+        test.level = OldLevels.CLEANUP;
         assertThat(test.apply(command(batch(3)))).isEqualTo(test.apply(Command.getDefaultInstance()));
     }
 }

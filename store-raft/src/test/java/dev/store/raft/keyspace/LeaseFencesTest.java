@@ -27,7 +27,7 @@ class LeaseFencesTest {
 
     @Test
     void aSmallHeapAcceptsOnlyLeasesThatItCanEnd() {
-        test.level = FeatureLevel.CLEANUP;
+        test.level = OldLevels.CLEANUP;
         test.heapDivisor = 8;
         test.apply(Commands.grant(7, 5_000));
         for (int i = 0; i < 600; i++) {

@@ -39,7 +39,7 @@ class OwnershipTest {
 
     @BeforeEach
     void twoTeamsThatShareTheRoleForSessions() {
-        store.level = FeatureLevel.OWNERSHIP;
+        store.level = OldLevels.OWNERSHIP;
         user("root", "administrator");
         role("a", prefix("a/"));
         role("b", prefix("b/"));
@@ -120,9 +120,9 @@ class OwnershipTest {
 
     @Test
     void aLeaseFromBeforeTheUpgradeIsDecidedByItsKeys() {
-        store.level = FeatureLevel.ACCESS;
+        store.level = OldLevels.ACCESS;
         allowed("root", grant(5, 60_000));
-        store.level = FeatureLevel.OWNERSHIP;
+        store.level = OldLevels.OWNERSHIP;
 
         allowed("alice", put("a/x", "1", 5));
         denied("bob", revoke(5));
@@ -192,9 +192,9 @@ class OwnershipTest {
     void aRetryIsRecognizedAfterTheUpgradeAndAfterARotation() {
         Command first = Commands.as(9, 1, put("a/x", "1"));
         Command second = Commands.as(9, 2, put("a/x", "2"));
-        store.level = FeatureLevel.ACCESS;
+        store.level = OldLevels.ACCESS;
         CommandResult before = apply("alice", first);
-        store.level = FeatureLevel.OWNERSHIP;
+        store.level = OldLevels.OWNERSHIP;
         user("rotated", "a", "sessions");
 
         assertThat(apply("alice", first)).isEqualTo(before);
@@ -216,9 +216,9 @@ class OwnershipTest {
     void anExactKeyGrantCoversItsConsulCompanionKeysFromThisLevelOn() {
         role("exact", key("db"));
         user("carol", "exact");
-        store.level = FeatureLevel.ACCESS;
+        store.level = OldLevels.ACCESS;
         denied("carol", put("db\0consul/meta", "1 0"));
-        store.level = FeatureLevel.OWNERSHIP;
+        store.level = OldLevels.OWNERSHIP;
 
         allowed("carol", put("db\0consul/meta", "1 0"));
         denied("carol", put("db\0a", "1"));
@@ -227,7 +227,7 @@ class OwnershipTest {
 
     private void restart() {
         store = new TestKeyspace(rows);
-        store.level = FeatureLevel.OWNERSHIP;
+        store.level = OldLevels.OWNERSHIP;
     }
 
     private void allowed(String principal, Command command) {

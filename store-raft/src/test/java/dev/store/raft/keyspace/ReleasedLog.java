@@ -161,7 +161,7 @@ final class ReleasedLog {
                         GrantLease.newBuilder().setLeaseId(randomLease()).setTtlMs(4_000));
                 command.addRevokes(randomLease());
             }
-            if (test.level >= FeatureLevel.ACCESS) {
+            if (test.level >= OldLevels.ACCESS) {
                 command = access.vary(command, test.wallTimeMs);
             }
             if (command.hasZnode()) {
@@ -179,7 +179,7 @@ final class ReleasedLog {
     }
 
     private Command randomCommand() {
-        if (test.level >= FeatureLevel.ZOOKEEPER && random.nextBoolean()) {
+        if (test.level >= OldLevels.ZOOKEEPER && random.nextBoolean()) {
             return ZnodeOps.random(random, test);
         }
         return switch (random.nextInt(16)) {

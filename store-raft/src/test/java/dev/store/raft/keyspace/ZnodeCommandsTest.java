@@ -41,7 +41,7 @@ class ZnodeCommandsTest {
 
     @BeforeEach
     void open() {
-        test.level = FeatureLevel.ZOOKEEPER;
+        test.level = OldLevels.ZOOKEEPER;
         assertThat(test.apply(ZnodeOps.open(SESSION)).getZnode().getAttachment())
                 .isEqualTo(1);
     }
@@ -65,7 +65,7 @@ class ZnodeCommandsTest {
 
     @Test
     void belowItsFeatureLevelTheCommandFailsAsOnAnOlderMember() {
-        test.level = FeatureLevel.PRODUCTION_CONFIG;
+        test.level = OldLevels.ZOOKEEPER - 1;
 
         assertThat(test.apply(ZnodeOps.open(8)).getFailure())
                 .isEqualTo(test.apply(Command.getDefaultInstance()).getFailure());
@@ -139,7 +139,7 @@ class ZnodeCommandsTest {
 
     @Test
     void aFullSessionCanReplaceAnEphemeralNodeInOneMulti() {
-        test.level = FeatureLevel.IMPORT;
+        test.level = OldLevels.IMPORT;
         ZnodeOp.Builder[] many = new ZnodeOp.Builder[Limits.LEASE_KEYS - 1];
         Arrays.fill(many, creation("/e", ZNODE_TYPE_EPHEMERAL).setSequential(true));
         assertThat(write(many)).isEqualTo(ZnodeError.OK);

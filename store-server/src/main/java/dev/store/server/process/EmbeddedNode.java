@@ -2,12 +2,10 @@ package dev.store.server.process;
 
 import dev.store.api.Internal;
 import dev.store.api.v1.MemberRole;
-import dev.store.raft.Caller;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.consensus.FatalHandler;
 import dev.store.raft.consensus.RatisIsolation;
 import dev.store.server.StoreServer;
-import dev.store.server.core.records.RecordCommand;
 import dev.store.server.process.runtime.LogSetup;
 import dev.store.server.process.runtime.ProcessLog;
 import dev.store.server.settings.ServerSettings;
@@ -16,8 +14,6 @@ import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import java.io.IOException;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -41,9 +37,6 @@ public final class EmbeddedNode {
     private volatile @Nullable StoreServer server;
 
     private volatile @Nullable String failure;
-
-    /** The last proposal of {@link #activateFeatures}, and the pause after it. Guarded by this. */
-    private CompletableFuture<?> activation = CompletableFuture.completedFuture(null);
 
     /**
      * Creates a stopped node.
@@ -93,26 +86,6 @@ public final class EmbeddedNode {
     public boolean isReady() {
         StoreServer running = server;
         return running != null && running.replica().info().ready();
-    }
-
-    /**
-     * Returns whether the highest allowed feature level is active. If not, the leader proposes an empty transaction: a new level takes effect
-     * with the next log entry, and an idle cluster writes none.
-     */
-    public synchronized boolean activateFeatures() {
-        StoreServer running = server;
-        if (running == null) {
-            return false;
-        }
-        if (running.replica().featureLevel() >= settings.cluster().maxFeatureLevel()) {
-            return true;
-        }
-        if (isLeader() && activation.isDone()) {
-            activation = running.replica()
-                    .propose(RecordCommand.by(Caller.job("embedded")).build())
-                    .thenRunAsync(() -> {}, CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS));
-        }
-        return false;
     }
 
     /** Returns whether the node is the leader and is ready. */

@@ -71,11 +71,6 @@ public record AccessSettings(
             "sub",
             "The claim that names the user, who must exist. Dots separate the levels of a nested claim.");
 
-    /** A single issuer whose JWTs name stored users. */
-    public AccessSettings(String jwtIssuer, String jwtAudience, String jwtKeys, String jwtUser) {
-        this(jwtIssuer, jwtAudience, jwtKeys, jwtUser, List.of(), Optional.empty());
-    }
-
     AccessSettings(SettingValues values) {
         this(
                 values.get(JWT_ISSUER),
@@ -131,7 +126,8 @@ public record AccessSettings(
         if (!jwtIssuer.isEmpty()) {
             IdentityProvider.Jwt jwt = new IdentityProvider.Jwt(
                     jwtIssuer, List.of(jwtAudience), IdentityProvider.Keys.at(jwtKeys), jwtUser);
-            all.add(new IdentityProvider(JWT_ISSUER.name(), "", Optional.of(jwt), Optional.empty(), true, List.of()));
+            all.add(new IdentityProvider(
+                    JWT_ISSUER.name(), "", Optional.of(jwt), Optional.empty(), true, List.of(), Optional.empty()));
         }
         return all;
     }

@@ -3,14 +3,11 @@ package dev.store.server.settings;
 import dev.store.server.core.settings.Setting;
 import dev.store.server.core.settings.SettingType;
 import dev.store.server.core.settings.SettingValues;
-import dev.store.server.core.settings.SettingsCatalog;
-import dev.store.server.core.settings.SettingsErrors;
 import dev.store.server.core.settings.SettingsSection;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -43,13 +40,7 @@ public record BackupSettings(
             Optional<Path> credentialsFile,
             Optional<Path> caFile,
             CredentialSource credentials,
-            boolean virtualHosted) {
-
-        /** Access with a credentials file and path-style URLs. */
-        public S3(String endpoint, String region, Optional<Path> credentialsFile, Optional<Path> caFile) {
-            this(endpoint, region, credentialsFile, caFile, CredentialSource.FILE, false);
-        }
-    }
+            boolean virtualHosted) {}
 
     /** The values of {@code backup.s3-credentials}. */
     public enum CredentialSource {
@@ -136,34 +127,6 @@ public record BackupSettings(
             SettingType.optional(SettingType.FILE),
             "",
             "PEM file with the CA of the S3 server. Default: the CAs that Java trusts.");
-
-    static final BackupSettings DEFAULTS = new BackupSettings(
-            new SettingValues(new SettingsCatalog(List.of(SECTION)), Map.of(), new SettingsErrors()));
-
-    /** Settings with which the leader deletes expired backups. */
-    public BackupSettings(
-            String target,
-            Duration interval,
-            Duration snapshotInterval,
-            Duration retention,
-            int keepSnapshots,
-            Optional<Path> keyFile,
-            S3 s3) {
-        this(target, interval, snapshotInterval, retention, keepSnapshots, keyFile, s3, true);
-    }
-
-    /** Settings with which a bucket requires a key. */
-    public BackupSettings(
-            String target,
-            Duration interval,
-            Duration snapshotInterval,
-            Duration retention,
-            int keepSnapshots,
-            Optional<Path> keyFile,
-            S3 s3,
-            boolean delete) {
-        this(target, interval, snapshotInterval, retention, keepSnapshots, keyFile, s3, delete, false);
-    }
 
     BackupSettings(SettingValues values) {
         this(

@@ -83,9 +83,10 @@ public record ClusterSettings(
 
     private static final Setting<Optional<Integer>> MAX_FEATURE_LEVEL = SECTION.setting(
             "max-feature-level",
-            SettingType.optional(SettingType.number(FeatureLevel.PROXY_POLICIES, FeatureLevel.NEWEST)),
+            SettingType.optional(SettingType.number(FeatureLevel.MINIMUM, FeatureLevel.NEWEST)
+                    .noting("end a lower hold on 0.4.0, before the upgrade")),
             "",
-            "Holds the cluster at this feature level, so that an upgrade can be rolled back. Version 0.2.0 has level 6."
+            "Holds the cluster at this feature level, so that an upgrade can be rolled back. Version 0.4.0 has level 14."
                     + " Use the same value on all members. Empty: the level rises when the last member is upgraded.");
 
     static final Setting<Optional<String>> REGION = SECTION.setting(
@@ -106,22 +107,6 @@ public record ClusterSettings(
 
     public ClusterSettings {
         members = List.copyOf(members);
-    }
-
-    /** Uses the defaults for {@code founding} and {@code maxFeatureLevel}. */
-    public ClusterSettings(String name, UUID id, List<InitialMember> members, boolean join) {
-        this(name, id, members, join, FoundingPolicy.DEFAULT, FeatureLevel.NEWEST);
-    }
-
-    /** A cluster without a region. */
-    public ClusterSettings(
-            String name,
-            UUID id,
-            List<InitialMember> members,
-            boolean join,
-            FoundingPolicy founding,
-            int maxFeatureLevel) {
-        this(name, id, members, join, founding, maxFeatureLevel, Optional.empty(), Optional.empty());
     }
 
     ClusterSettings(SettingValues values) {

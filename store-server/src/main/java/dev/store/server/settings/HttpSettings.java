@@ -35,11 +35,6 @@ public record HttpSettings(Optional<Endpoint> listen, boolean chosen, List<Strin
                     + " Pages from these hosts are trusted. IP addresses, localhost and the node's advertised names"
                     + " need not be listed. Other programs may use any name, unless they send Accept-Language or another header of browsers.");
 
-    /** Creates settings without further allowed hosts. */
-    public HttpSettings(Optional<Endpoint> listen, boolean chosen) {
-        this(listen, chosen, List.of());
-    }
-
     HttpSettings(SettingValues values) {
         this(
                 values.getUnlessSet(LISTEN, () -> DefaultPort.above(values, AFTER_CLIENTS)),

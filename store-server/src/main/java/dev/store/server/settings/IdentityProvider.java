@@ -24,17 +24,6 @@ public record IdentityProvider(
         List<RoleRule> rules,
         Optional<Client> client) {
 
-    /** A provider without sign-in. */
-    public IdentityProvider(
-            String name,
-            String trustDomain,
-            Optional<Jwt> jwt,
-            Optional<Path> svidCa,
-            boolean localUsers,
-            List<RoleRule> rules) {
-        this(name, trustDomain, jwt, svidCa, localUsers, rules, Optional.empty());
-    }
-
     /**
      * The OpenID Connect client that is registered for Store at a provider.
      *

@@ -60,12 +60,6 @@ public record LimitsSettings(
             "Maximum time that the leader adds to a TTL because a member was slow or lost. A lease that does not belong to an"
                     + " instance is also extended by at most its own TTL.");
 
-    /** The released form without {@code leaseExtension}, which gets its default. */
-    public LimitsSettings(
-            long requestBytes, int watchesPerStream, int watchesPerMember, int readThreads, int readQueue) {
-        this(requestBytes, watchesPerStream, watchesPerMember, readThreads, readQueue, Duration.ofMinutes(2));
-    }
-
     LimitsSettings(SettingValues values) {
         this(
                 values.get(REQUEST_BYTES),

@@ -45,11 +45,6 @@ public record NodeSettings(String name, Path data, Duration shutdownTimeout, boo
             "Listen on addresses other than loopback without tls.mode: require and enforced access control. Any machine that"
                     + " reaches the node may then read and change all data. Use it only on a trusted network, or while you enable them.");
 
-    /** The released form without the later settings, which get their defaults. */
-    public NodeSettings(String name, Path data, Duration shutdownTimeout) {
-        this(name, data, shutdownTimeout, true, false);
-    }
-
     NodeSettings(SettingValues values) {
         this(
                 values.get(NAME),

@@ -6,7 +6,6 @@ import dev.store.server.core.settings.SettingsCatalog;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** All settings of a node, with one component for each section of {@code store.yaml}. */
 public record ServerSettings(
@@ -56,90 +55,6 @@ public record ServerSettings(
             AuditSettings.SECTION,
             TracingSettings.SECTION,
             LogSettings.SECTION));
-
-    /** The released form without {@code adapters}, which are all enabled, and without a master key, ZooKeeper port or backup. */
-    public ServerSettings(
-            NodeSettings node,
-            ClientSettings client,
-            HttpSettings http,
-            ConsoleSettings console,
-            DnsSettings dns,
-            ConsulSettings consul,
-            RaftSettings raft,
-            TlsSettings tls,
-            ClusterSettings cluster,
-            SnapshotSettings snapshot,
-            HistorySettings history,
-            LimitsSettings limits,
-            PeerSettings peer,
-            ChecksSettings checks,
-            AccessSettings access,
-            AuditSettings audit,
-            TracingSettings tracing,
-            LogSettings log) {
-        this(
-                node,
-                client,
-                http,
-                console,
-                dns,
-                consul,
-                raft,
-                tls,
-                cluster,
-                snapshot,
-                history,
-                limits,
-                peer,
-                checks,
-                access,
-                audit,
-                tracing,
-                log,
-                new AdapterSettings(Set.of()),
-                new SecretsSettings(Optional.empty()),
-                ZooKeeperSettings.DEFAULTS,
-                BackupSettings.DEFAULTS);
-    }
-
-    /** The released form without {@code console} and {@code consul}, which get their defaults. */
-    public ServerSettings(
-            NodeSettings node,
-            ClientSettings client,
-            HttpSettings http,
-            DnsSettings dns,
-            RaftSettings raft,
-            TlsSettings tls,
-            ClusterSettings cluster,
-            SnapshotSettings snapshot,
-            HistorySettings history,
-            LimitsSettings limits,
-            PeerSettings peer,
-            ChecksSettings checks,
-            AccessSettings access,
-            AuditSettings audit,
-            TracingSettings tracing,
-            LogSettings log) {
-        this(
-                node,
-                client,
-                http,
-                new ConsoleSettings(true),
-                dns,
-                new ConsulSettings(Optional.empty()),
-                raft,
-                tls,
-                cluster,
-                snapshot,
-                history,
-                limits,
-                peer,
-                checks,
-                access,
-                audit,
-                tracing,
-                log);
-    }
 
     ServerSettings(SettingValues values) {
         this(

@@ -94,29 +94,6 @@ public record TlsSettings(
                     + " accepts only client certificates with an RSA, P-256 or P-384 key.");
     private static final ProxyTlsSettings.Declared PROXIES = new ProxyTlsSettings.Declared(SECTION);
 
-    /** The released constructor, which uses the JDK's TLS. */
-    public TlsSettings(
-            TlsMode mode,
-            Optional<Path> certificate,
-            Optional<Path> key,
-            Optional<Path> authorities,
-            Optional<Path> revocations,
-            ClientCertificates clientCertificates,
-            Optional<Path> proxyCertificates,
-            String memberName) {
-        this(
-                mode,
-                certificate,
-                key,
-                authorities,
-                revocations,
-                clientCertificates,
-                proxyCertificates,
-                memberName,
-                TlsProvider.JDK,
-                ProxyTlsSettings.defaults(proxyCertificates.isPresent()));
-    }
-
     TlsSettings(SettingValues values) {
         this(
                 TlsMode.valueOf(values.get(MODE).toUpperCase(Locale.ROOT)),

@@ -8,12 +8,9 @@ import dev.store.raft.keyspace.znode.ZnodePaths;
 import dev.store.server.core.settings.Setting;
 import dev.store.server.core.settings.SettingType;
 import dev.store.server.core.settings.SettingValues;
-import dev.store.server.core.settings.SettingsCatalog;
-import dev.store.server.core.settings.SettingsErrors;
 import dev.store.server.core.settings.SettingsSection;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -86,10 +83,6 @@ public record ZooKeeperSettings(
             "",
             "Paths under which the instances that Curator, Spring Cloud Zookeeper or Dubbo registers also appear as"
                     + " services, such as /services and /dubbo. Use the same value on all members. Default: none.");
-
-    /** The defaults, without a port. */
-    static final ZooKeeperSettings DEFAULTS = new ZooKeeperSettings(
-            new SettingValues(new SettingsCatalog(List.of(SECTION)), Map.of(), new SettingsErrors()));
 
     ZooKeeperSettings(SettingValues values) {
         this(

@@ -3,6 +3,8 @@ package dev.store.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import dev.store.raft.FoundingPolicy;
+import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.settings.SettingType;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,7 +133,8 @@ public class SettingsLoaderTest {
         assertThat(settings.snapshot())
                 .isEqualTo(new SnapshotSettings(128L << 20, Duration.ofHours(1), 10_000, 256L << 20));
         assertThat(settings.history()).isEqualTo(new HistorySettings(Duration.ofHours(1), 0, Duration.ofMinutes(1)));
-        assertThat(settings.limits()).isEqualTo(new LimitsSettings(1536 * 1024, 100_000, 100_000, 2, 4_096));
+        assertThat(settings.limits())
+                .isEqualTo(new LimitsSettings(1536 * 1024, 100_000, 100_000, 2, 4_096, Duration.ofMinutes(2)));
         assertThat(settings.peer())
                 .isEqualTo(new PeerSettings(Duration.ofSeconds(10), Duration.ofSeconds(5), Duration.ofSeconds(2)));
         assertThat(settings.log()).isEqualTo(new LogSettings("info"));
@@ -158,7 +162,7 @@ public class SettingsLoaderTest {
                                 Duration.ofSeconds(4),
                                 Duration.ofSeconds(5),
                                 Duration.ofSeconds(6)),
-                        new HttpSettings(Optional.of(new Endpoint("0.0.0.0", 8)), true),
+                        new HttpSettings(Optional.of(new Endpoint("0.0.0.0", 8)), true, List.of()),
                         new ConsoleSettings(true),
                         new DnsSettings(Optional.of(new Endpoint("0.0.0.0", 9)), true, Duration.ofSeconds(5)),
                         new ConsulSettings(Optional.of("eu-1")),
@@ -172,22 +176,41 @@ public class SettingsLoaderTest {
                                 Optional.of(Path.of("/etc/store/ca.crl")),
                                 ClientCertificates.REQUIRE,
                                 Optional.empty(),
-                                "{name}.store.example"),
+                                "{name}.store.example",
+                                TlsProvider.JDK,
+                                ProxyTlsSettings.defaults(false)),
                         new ClusterSettings(
-                                "c", UUID.fromString("6ba7b810-9dad-41d1-80b4-00c04fd430c8"), List.of(a, b), false),
+                                "c",
+                                UUID.fromString("6ba7b810-9dad-41d1-80b4-00c04fd430c8"),
+                                List.of(a, b),
+                                false,
+                                FoundingPolicy.DEFAULT,
+                                FeatureLevel.NEWEST,
+                                Optional.empty(),
+                                Optional.empty()),
                         new SnapshotSettings(2L << 20, Duration.ZERO, 7, 3L << 20),
                         new HistorySettings(Duration.ofDays(7), 1_000, Duration.ofMillis(1_500)),
-                        new LimitsSettings(65_536, 8, 9, 10, 11),
+                        new LimitsSettings(65_536, 8, 9, 10, 11, Duration.ofMinutes(2)),
                         new PeerSettings(Duration.ofSeconds(12), Duration.ofSeconds(13), Duration.ofSeconds(14)),
                         new ChecksSettings(
                                 true, List.of(AddressRange.parse("10.0.0.0/8"), AddressRange.parse("fd00::1"))),
-                        new AccessSettings("https://issuer.example", "store", "/etc/store/issuer.json", "email"),
+                        new AccessSettings(
+                                "https://issuer.example",
+                                "store",
+                                "/etc/store/issuer.json",
+                                "email",
+                                List.of(),
+                                Optional.empty()),
                         new AuditSettings(Optional.of(Path.of("/var/log/store/audit.json")), true, 1 << 20, 3),
                         new TracingSettings(
                                 Optional.of("http://collector.example:4318"),
                                 0.5,
                                 Optional.of(Path.of("/etc/store/collector.headers"))),
-                        new LogSettings("debug")));
+                        new LogSettings("debug"),
+                        new AdapterSettings(Set.of()),
+                        new SecretsSettings(Optional.empty()),
+                        settings.zookeeper(),
+                        settings.backup()));
     }
 
     @Test
@@ -326,9 +349,10 @@ public class SettingsLoaderTest {
 
     @Test
     void theHttpPortIsTwoAboveThatOfClientsUnlessItIsSetOrTaken() {
-        assertThat(http(Map.of())).isEqualTo(new HttpSettings(Optional.of(new Endpoint("127.0.0.1", 7402)), false));
+        assertThat(http(Map.of()))
+                .isEqualTo(new HttpSettings(Optional.of(new Endpoint("127.0.0.1", 7402)), false, List.of()));
         assertThat(http(Map.of("client.listen", "127.0.0.1:7410")).listen()).hasValue(new Endpoint("127.0.0.1", 7412));
-        assertThat(http(Map.of("http.listen", ""))).isEqualTo(new HttpSettings(Optional.empty(), true));
+        assertThat(http(Map.of("http.listen", ""))).isEqualTo(new HttpSettings(Optional.empty(), true, List.of()));
         assertThat(http(Map.of("raft.listen", "127.0.0.1:7402")).listen()).isEmpty();
         assertThat(http(Map.of("cluster.members", "n1=h:7401/h:7400,n2=h:7403/h:7402"))
                         .listen())

@@ -42,6 +42,6 @@ class ZooKeeperSettingsTest {
     @Test
     void variablesThatReleasedBuildsIgnoredAreStillIgnored() {
         assertThat(load(Map.of("STORE_ZOOKEEPER_HOSTS", "old:2181", "STORE_SECRETS_DIR", "/run"), Map.of()))
-                .isEqualTo(ZooKeeperSettings.DEFAULTS);
+                .isEqualTo(load(Map.of(), Map.of()));
     }
 }

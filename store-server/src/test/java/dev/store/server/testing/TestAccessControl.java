@@ -8,8 +8,6 @@ import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.Put;
 import dev.store.raft.Caller;
-import dev.store.raft.Replica;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.AccessModeRecord;
@@ -37,12 +35,7 @@ public final class TestAccessControl {
     /** Enforces access control from now on. The token {@code root} is an administrator. */
     public static TestAccessControl enforce(TestCluster.Node node) {
         TestAccessControl permissions = new TestAccessControl(node);
-        Replica replica = node.server().replica();
-        TestCluster.await("members that support access control", () -> {
-            // Each log entry names the feature level at which it is applied, so this write may need retries.
-            permissions.token("root", "administrator");
-            return replica.featureLevel() >= FeatureLevel.ACCESS;
-        });
+        permissions.token("root", "administrator");
         permissions.enforce();
         return permissions;
     }

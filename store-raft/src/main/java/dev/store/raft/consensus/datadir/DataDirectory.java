@@ -197,12 +197,6 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** Sets the Raft id of the directory's member to its name, as for founding members. */
-    public static void useNameAsRaftId(Path directory) throws IOException {
-        Identity known = read(directory.resolve(IDENTITY));
-        write(directory, new Identity(known.format(), known.member(), known.groupId(), known.createdMs()));
-    }
-
     /** Gives a directory without a log a new id, so that it joins as a new member. */
     public static void assignFreshId(Path directory) throws IOException {
         Identity known = read(directory.resolve(IDENTITY));

@@ -1,7 +1,5 @@
 package dev.store.raft.consensus.health;
 
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.GrpcErrors;
 import dev.store.raft.MemberClients;
 import dev.store.raft.v1.HealthReport;
 import java.util.List;
@@ -48,9 +46,6 @@ final class HealthExchange {
             if (failure == null && report.getMember().equals(id)) {
                 peer.responded(System.nanoTime() - start);
                 peer.reported(report);
-            } else if (failure != null && GrpcErrors.fromGrpc(failure).code() == ErrorCode.UNIMPLEMENTED) {
-                // A member of an older version.
-                peer.responded(System.nanoTime() - start);
             }
         });
     }

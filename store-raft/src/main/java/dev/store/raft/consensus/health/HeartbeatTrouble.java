@@ -88,7 +88,7 @@ public final class HeartbeatTrouble {
         if (!isUnder(previous, own.getTerm(), own.getLeader())) {
             leaderSinceCheck = check;
         }
-        // A member that shuts down refuses calls while it still sends reports. One before version 0.3.0 sends none.
+        // A member that shuts down refuses calls while it still sends reports.
         Set<String> reporters = others.stream().map(HealthReport::getMember).collect(Collectors.toSet());
         Set<String> lost = new HashSet<>(previousReporters);
         lost.removeAll(reporters);

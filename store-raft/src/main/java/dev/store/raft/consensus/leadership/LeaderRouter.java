@@ -41,8 +41,9 @@ public final class LeaderRouter {
      *
      * @param timeout how long to wait for a leader; if it covers an election, callers hardly notice a leader change
      */
-    public <T> CompletableFuture<T> call(Duration timeout, Function<MemberCalls, CompletableFuture<T>> call) {
-        return call.apply(new LeaderProxy(calls, timeout));
+    public <T> CompletableFuture<T> call(
+            Duration timeout, RetrySafety safety, Function<MemberCalls, CompletableFuture<T>> call) {
+        return calls.call(timeout, safety, call);
     }
 
     /** Makes a call on the leader without retries. Never throws. */

@@ -1,14 +1,11 @@
 package dev.store.raft.consensus.transport;
 
 import dev.store.raft.FoundingId;
-import dev.store.raft.consensus.datadir.RaftIds;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.ReadIndexRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -38,16 +35,11 @@ public final class RecipientCheck implements ServerInterceptor {
 
     private final RaftPeerId self;
     private final ByteString id;
-    private final ByteString name;
     private final FounderGuard founderGuard = new FounderGuard();
     private final ByteString group;
     private final OwnFounding founding;
     private final FoundingStamps stamps;
     private final LostEntriesCheck lostEntries;
-    /** Since when a leader has been trying to add this node under its bare name; 0 if none is. */
-    private volatile long addedByNameSince;
-
-    private volatile boolean calledById;
 
     public RecipientCheck(
             RaftPeerId self,
@@ -63,16 +55,6 @@ public final class RecipientCheck implements ServerInterceptor {
         this.mayHaveLostEntries = mayHaveLostEntries;
         this.self = self;
         this.id = self.toByteString();
-        this.name = ByteString.copyFromUtf8(RaftIds.name(self));
-    }
-
-    /**
-     * Whether a leader started to add this node under its bare name at least this long ago. Only a leader of a version
-     * without data directory ids does that.
-     */
-    public boolean addedByNameFor(Duration time) {
-        long since = addedByNameSince;
-        return since != 0 && !calledById && System.nanoTime() - since > time.toNanos();
     }
 
     public OwnFounding founding() {
@@ -155,15 +137,11 @@ public final class RecipientCheck implements ServerInterceptor {
 
     private @Nullable String refusalWithinHistory(RaftRpcRequestProto request, FoundingId sender, Object message) {
         if (!request.getReplyId().equals(id)) {
-            if (request.getReplyId().equals(name)) {
-                noteCallByName(message);
-            }
+
             return "this is member " + self + " (expected: "
                     + request.getReplyId().toStringUtf8() + ")";
         }
-        if (!calledById) {
-            calledById = true;
-        }
+
         String undecided = founderGuard.refusal(request, sender, message);
         if (undecided != null) {
             return undecided;
@@ -182,26 +160,6 @@ public final class RecipientCheck implements ServerInterceptor {
                 ? "member " + self
                         + " has an empty data directory, and does not vote until a leader has sent it the log"
                 : null;
-    }
-
-    /** Messages for a founding member that this node replaces also carry the bare name, and must not count. */
-    private void noteCallByName(Object message) {
-        boolean adding;
-        if (message instanceof AppendEntriesRequestProto append) {
-            adding = append.getInitializing();
-        } else if (message instanceof InstallSnapshotRequestProto snapshot) {
-            RaftConfigurationProto members =
-                    snapshot.getLastRaftConfigurationLogEntryProto().getConfigurationEntry();
-            adding = Stream.concat(members.getPeersList().stream(), members.getListenersList().stream())
-                    .noneMatch(member -> member.getId().equals(name));
-        } else {
-            adding = false;
-        }
-        if (!adding) {
-            addedByNameSince = 0;
-        } else if (addedByNameSince == 0) {
-            addedByNameSince = System.nanoTime();
-        }
     }
 
     /** The header that all requests between members have; null for a client's request. */

@@ -13,7 +13,7 @@ import dev.store.raft.access.NameRange;
 import dev.store.raft.access.Owner;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.ApplyRules;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Scope;
@@ -44,7 +44,7 @@ final class AccessCheck {
     private final RecordSource records;
     private final LeaseAttachCache attachCache;
     private final long nowMs;
-    private final int featureLevel;
+    private final ApplyRules rules;
 
     /**
      * @param keysOn returns the keys attached to a lease, including this entry's changes so far
@@ -57,13 +57,13 @@ final class AccessCheck {
             RecordSource records,
             LeaseAttachCache attachCache,
             long nowMs,
-            int featureLevel) {
+            ApplyRules rules) {
         this.leases = leases;
         this.keysOn = keysOn;
         this.records = records;
         this.attachCache = attachCache;
         this.nowMs = nowMs;
-        this.featureLevel = featureLevel;
+        this.rules = rules;
     }
 
     /**
@@ -92,7 +92,7 @@ final class AccessCheck {
     @Nullable
     StoreException check(AccessTable table, Command command, Scope scope) {
         boolean enforced = table.mode() == AccessMode.ACCESS_MODE_ENFORCE;
-        if (featureLevel < FeatureLevel.ACCESS || (!enforced && table.mode() != AccessMode.ACCESS_MODE_OBSERVE)) {
+        if (!rules.authorizes() || (!enforced && table.mode() != AccessMode.ACCESS_MODE_OBSERVE)) {
             return null;
         }
         if (command.getPrincipal().startsWith(AccessTable.SYSTEM_PREFIX)) {
@@ -122,7 +122,7 @@ final class AccessCheck {
         }
         PermissionSet permissions = permissions(table, command);
         CommandChecker checker = new CommandChecker(table, command, scope, permissions);
-        CommandPermissions commandPermissions = new CommandPermissions(scope, checker, featureLevel);
+        CommandPermissions commandPermissions = new CommandPermissions(scope, checker, rules);
         if (command.getGrantsCount() > 0) {
             permissions.requireLeaseWrite(scope.namespace());
         }
@@ -138,12 +138,12 @@ final class AccessCheck {
                         ErrorCode.PERMISSION_DENIED,
                         "only members say how long leases live (expected: another request)");
             case ZNODE -> {
-                if (featureLevel >= FeatureLevel.ZOOKEEPER) {
+                if (rules.hasZnodes()) {
                     new ZnodePermissions(permissions, scope.namespace()).require(command.getZnode());
                 }
             }
             case IMPORT_BATCH -> {
-                if (featureLevel >= FeatureLevel.IMPORT) {
+                if (rules.hasImports()) {
                     ImportBatch batch = command.getImportBatch().getBatch();
                     ImportRequests.authorize(permissions, scope.namespace(), batch.getScope());
                     batch.getLeasesList()
@@ -170,7 +170,7 @@ final class AccessCheck {
     }
 
     private boolean hasOwners() {
-        return featureLevel >= FeatureLevel.OWNERSHIP;
+        return rules.hasOwners();
     }
 
     /**
@@ -189,7 +189,7 @@ final class AccessCheck {
                 attachCache.invalidate(leaseId);
             }
         };
-        CommandPermissions commandPermissions = new CommandPermissions(scope, invalidating, featureLevel);
+        CommandPermissions commandPermissions = new CommandPermissions(scope, invalidating, rules);
         if (command.hasPut()) {
             commandPermissions.put(command.getPut());
         } else {
@@ -210,7 +210,7 @@ final class AccessCheck {
             this.command = command;
             this.scope = scope;
             this.permissions = permissions;
-            this.access = new LeaseAccess(table, command.getPrincipal(), permissions, featureLevel);
+            this.access = new LeaseAccess(table, command.getPrincipal(), permissions, rules);
         }
 
         @Override
@@ -222,7 +222,7 @@ final class AccessCheck {
         }
 
         private boolean isPurge() {
-            return command.getPurge() && featureLevel >= FeatureLevel.CLEANUP;
+            return command.getPurge() && rules.hasCleanup();
         }
 
         /** Every team that uses Consul's locks may write session keys, but only those of its own sessions. */

@@ -8,7 +8,7 @@ import dev.store.api.v1.AccessMode;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.Credential;
 import dev.store.raft.access.LastAdministrator;
-import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.ApplyRules;
 import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
@@ -75,7 +75,7 @@ final class AccessState {
     }
 
     /** Fails if the changes would leave no administrator while access control is enforced. */
-    void requireAdministrator(Changes changes, Command command, int featureLevel) {
+    void requireAdministrator(Changes changes, Command command, ApplyRules rules) {
         AccessTable after = table;
         for (KeyEvent event : changes) {
             if (isAccessRecord(event.scopedKey()) && kind(event.scopedKey()) != RecordKind.LOGIN) {
@@ -83,7 +83,7 @@ final class AccessState {
                 after = with(after, event.scopedKey(), current == null ? null : current.value());
             }
         }
-        if (featureLevel >= FeatureLevel.OWNERSHIP) {
+        if (rules.hasOwners()) {
             if (after != table && LastAdministrator.isLostBy(command, table, after)) {
                 throw new StoreException(
                         ErrorCode.LAST_ADMINISTRATOR,

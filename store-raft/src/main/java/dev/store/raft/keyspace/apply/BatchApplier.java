@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.access.Owner;
-import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.ApplyRules;
 import dev.store.raft.keyspace.ImportMarks;
 import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyRecord;
@@ -79,11 +79,10 @@ final class BatchApplier {
      * The metadata of the entry.
      *
      * @param inTerm whether the lease clock shows the time at which the entry was proposed
-     * @param featureLevel the {@link FeatureLevel} at which it is applied
      * @param heapFactor multiplies the limits on leases and client sessions
      * @param heapDivisor divides the limits on the changes and results of writes to keys
      */
-    record Stamp(boolean inTerm, int featureLevel, int heapFactor, int heapDivisor) {}
+    record Stamp(boolean inTerm, ApplyRules rules, int heapFactor, int heapDivisor) {}
 
     /** The parts of the state that are held in memory. */
     record Tables(LeaseTable leases, SessionTable sessions, AccessState access) {}
@@ -110,14 +109,14 @@ final class BatchApplier {
         this.stamp = stamp;
         this.previousValues = new PreviousValues(stamp.heapDivisor);
         this.heapFactor = stamp.heapFactor;
-        this.budget = new EntryBudget(stamp.featureLevel, stamp.heapDivisor);
+        this.budget = new EntryBudget(stamp.rules, stamp.heapDivisor);
         this.leaseCommands = new LeaseCommands(this, leases, batch, budget);
         this.wallTimeMs = before.wallTimeMs();
         this.leaseTimeMs = before.leaseTimeMs();
         this.revision = before.revision();
         this.compactRevision = before.compactRevision();
-        this.accessCheck = new AccessCheck(
-                leases, this::attachedKeys, records, access.attachCache(), wallTimeMs, stamp.featureLevel);
+        this.accessCheck =
+                new AccessCheck(leases, this::attachedKeys, records, access.attachCache(), wallTimeMs, stamp.rules);
     }
 
     List<CommandResult> apply(List<Command> commands, long upToRevision) {
@@ -161,8 +160,8 @@ final class BatchApplier {
         return wallTimeMs;
     }
 
-    int featureLevel() {
-        return stamp.featureLevel;
+    ApplyRules rules() {
+        return stamp.rules;
     }
 
     long leaseTimeMs() {
@@ -214,7 +213,7 @@ final class BatchApplier {
     private CommandResult applyOnce(Command command) {
         OperationClaim claim;
         try {
-            claim = stamp.featureLevel >= FeatureLevel.OWNERSHIP
+            claim = stamp.rules.hasOwners()
                     ? OperationClaim.of(command, access.table(), sessions)
                     : new OperationClaim(command.getOperation(), null);
             CommandResult kept = sessions.storedResult(claim.operation(), reader, heapFactor);
@@ -251,7 +250,7 @@ final class BatchApplier {
                 leaseCommands.grant(grant, scope.namespace(), owner(command));
                 granted.add(grant.getLeaseId());
             }
-            TxnRules rules = TxnRules.of(command, stamp.featureLevel);
+            TxnRules rules = TxnRules.of(command, stamp.rules);
             // Services plan their writes to records for the full limits. A client can split its write.
             int divisor = scope.area() == ScopedKey.RECORD_AREA ? 1 : stamp.heapDivisor;
             Mutation mutation = mutation(scope, command.getPrincipal(), budget, rules, divisor);
@@ -273,7 +272,7 @@ final class BatchApplier {
                 budget.requireRoomToRevoke();
             }
             if (scope.area() == ScopedKey.RECORD_AREA) {
-                access.requireAdministrator(mutation.changes(), command, stamp.featureLevel);
+                access.requireAdministrator(mutation.changes(), command, stamp.rules);
             }
             commit(mutation);
             effective = !result.hasTxn() || result.getTxn().getSucceeded();
@@ -293,14 +292,14 @@ final class BatchApplier {
     }
 
     private ZnodeResult applyZnode(Command command) {
-        if (stamp.featureLevel < FeatureLevel.ZOOKEEPER) {
+        if (!stamp.rules.hasZnodes()) {
             throw unknownKind();
         }
         return new ZnodeCommands(this, records, command).apply(accessCheck.grants(access.table(), command));
     }
 
     private boolean applyImport(Command command) {
-        if (stamp.featureLevel < FeatureLevel.IMPORT) {
+        if (!stamp.rules.hasImports()) {
             throw unknownKind();
         }
         long next = Math.max(revision, command.getImportBatch().getBatch().getSourceRevision()) + 1;
@@ -363,7 +362,7 @@ final class BatchApplier {
      * committed.
      */
     Mutation unboundedMutation(Scope scope, String principal) {
-        return mutation(scope, principal, new EntryBudget(FeatureLevel.FIRST), TxnRules.STORE, 1);
+        return mutation(scope, principal, new EntryBudget(ApplyRules.FIRST), TxnRules.STORE, 1);
     }
 
     private Mutation mutation(Scope scope, String principal, EntryBudget within, TxnRules rules, int divisor) {

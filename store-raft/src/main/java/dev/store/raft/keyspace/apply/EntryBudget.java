@@ -3,6 +3,7 @@ package dev.store.raft.keyspace.apply;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.raft.keyspace.ApplyRules;
 import dev.store.raft.keyspace.FeatureLevel;
 
 /**
@@ -44,14 +45,14 @@ public final class EntryBudget {
     private long bytes;
     private long resultBytes;
 
-    public EntryBudget(int featureLevel) {
-        this(featureLevel, 1);
+    public EntryBudget(ApplyRules rules) {
+        this(rules, 1);
     }
 
-    EntryBudget(int featureLevel, int heapDivisor) {
-        this.boundsLeases = featureLevel >= FeatureLevel.CLEANUP;
+    EntryBudget(ApplyRules rules, int heapDivisor) {
+        this.boundsLeases = rules.hasCleanup();
         this.heapDivisor = heapDivisor;
-        this.bounded = featureLevel >= FeatureLevel.BOUNDED;
+        this.bounded = rules.boundsEntries();
     }
 
     /** Whether the limits apply. The first release had none. */
@@ -64,7 +65,7 @@ public final class EntryBudget {
         require(moreChanges, moreBytes, 1);
     }
 
-    /** Like the other overload, with limits that are divided by a {@link FeatureLevel#heapDivisor}. */
+    /** Like the other overload, with limits that are divided by a {@link ApplyRules#heapDivisor}. */
     void require(int moreChanges, long moreBytes, int divisor) {
         int maxChanges = CHANGES / divisor;
         long maxBytes = BYTES / divisor;

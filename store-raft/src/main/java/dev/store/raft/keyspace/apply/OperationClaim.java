@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param owner null leaves the owner of the client id as it is
  */
 record OperationClaim(OperationId operation, @Nullable Owner owner) {
-    /** The claim of a command at {@link dev.store.raft.keyspace.FeatureLevel#OWNERSHIP} or later. */
+    /** The claim of a command under rules that {@linkplain dev.store.raft.keyspace.ApplyRules#hasOwners have owners}. */
     static OperationClaim of(Command command, AccessTable table, SessionTable sessions) {
         OperationId named = command.getOperation();
         String principal = command.getPrincipal();

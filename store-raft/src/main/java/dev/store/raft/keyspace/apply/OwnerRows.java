@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores an {@link Owner} at the end of a lease's or a client's row. A row without an owner has the format of the feature levels
- * before {@link dev.store.raft.keyspace.FeatureLevel#OWNERSHIP}. Equal owners share one object, because one principal may own many thousands of rows.
+ * before {@link dev.store.raft.keyspace.ApplyRules#hasOwners}. Equal owners share one object, because one principal may own many thousands of rows.
  */
 final class OwnerRows {
     private static final int MAX_SHARED = 4_096;

@@ -6,6 +6,7 @@ import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.Put;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.keyspace.AppliedListener;
+import dev.store.raft.keyspace.ApplyRules;
 import dev.store.raft.keyspace.ClusterIncarnation;
 import dev.store.raft.keyspace.EntryGuard;
 import dev.store.raft.keyspace.FeatureLevel;
@@ -82,7 +83,7 @@ public final class StoredKeyspace implements Keyspace {
         this.published = meta == null ? MetaState.EMPTY : MetaState.decode(meta);
         this.incarnation = IncarnationRow.read(store.latest());
         byte[] format = store.latest().get(Rows.META_FORMAT);
-        this.featureLevel = format == null ? FeatureLevel.FIRST : format[0];
+        this.featureLevel = format == null ? ApplyRules.FIRST.level() : format[0];
         this.leases = LeaseTable.load(store.latest());
         this.sessions = SessionTable.load(store.latest());
         this.access = AccessState.load(new CurrentRecords(store.latest()));
@@ -134,7 +135,7 @@ public final class StoredKeyspace implements Keyspace {
         byte[] format = store.latest().get(Rows.META_FORMAT);
         if (format == null) {
             WriteBatchBuffer first = new WriteBatchBuffer();
-            first.put(Rows.META_FORMAT, new byte[] {FeatureLevel.FIRST});
+            first.put(Rows.META_FORMAT, new byte[] {(byte) ApplyRules.FIRST.level()});
             store.write(first);
         } else if (format[0] > FeatureLevel.NEWEST) {
             throw new IllegalStateException("data format: " + format[0] + " (expected: at most " + FeatureLevel.NEWEST
@@ -187,7 +188,8 @@ public final class StoredKeyspace implements Keyspace {
     private List<CommandResult> write(
             LogPosition position, LogBatch batch, Function<BatchApplier, List<CommandResult>> changes) {
         writeBatch.clear();
-        int level = FeatureLevel.of(batch, position.index());
+        ApplyRules rules = ApplyRules.of(batch, position.index());
+        int level = rules.level();
         if (level > featureLevel) {
             writeBatch.put(Rows.META_FORMAT, new byte[] {(byte) level});
         }
@@ -205,8 +207,8 @@ public final class StoredKeyspace implements Keyspace {
                 Math.max(before.wallTimeMs(), batch.getWallTimeMs()),
                 stampedInTerm ? Math.max(before.leaseTimeMs(), batch.getLeaseTimeMs()) : before.leaseTimeMs(),
                 before.hash());
-        BatchApplier.Stamp stamp = new BatchApplier.Stamp(
-                stampedInTerm, level, FeatureLevel.heapFactor(batch), FeatureLevel.heapDivisor(batch));
+        BatchApplier.Stamp stamp =
+                new BatchApplier.Stamp(stampedInTerm, rules, rules.heapFactor(batch), rules.heapDivisor(batch));
         BatchApplier.Tables tables = new BatchApplier.Tables(leases, sessions, access);
         BatchApplier applier = new BatchApplier(stamped, stamp, store.latest(), newest, tables, writeBatch);
         List<CommandResult> results = changes.apply(applier);

@@ -7,7 +7,6 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.Put;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.PermissionSet;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.mvcc.RecordSource;
@@ -128,7 +127,7 @@ final class ZnodeCommands {
             if (txn.getError() == 0) {
                 try {
                     Mutation mutation = batch.mutation(scope, command.getPrincipal());
-                    if (batch.featureLevel() >= FeatureLevel.IMPORT) {
+                    if (batch.rules().hasImports()) {
                         mutation.applyUnordered(tree::writeTo);
                     } else {
                         tree.writeTo(mutation);

@@ -13,7 +13,7 @@ import dev.store.api.v1.TxnOp;
 import dev.store.raft.access.ConsulKeys;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.ApplyRules;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 import java.util.List;
@@ -31,7 +31,7 @@ public final class CommandPermissions {
 
     private final Scope scope;
     private final Checker checker;
-    private final int featureLevel;
+    private final ApplyRules rules;
 
     /** Receives each required permission, and throws if the caller lacks it. */
     public interface Checker {
@@ -44,8 +44,8 @@ public final class CommandPermissions {
         default void change(NameRange keys) {}
     }
 
-    public CommandPermissions(Scope scope, Checker checker, int featureLevel) {
-        this.featureLevel = featureLevel;
+    public CommandPermissions(Scope scope, Checker checker, ApplyRules rules) {
+        this.rules = rules;
         this.scope = scope;
         this.checker = checker;
     }
@@ -114,18 +114,18 @@ public final class CommandPermissions {
     }
 
     /** The permission that deleting a scoped key requires; null if it requires none. */
-    static @Nullable RequiredPermission toChange(ByteString scopedKey, int featureLevel) {
+    static @Nullable RequiredPermission toChange(ByteString scopedKey, ApplyRules rules) {
         Scope scope = new Scope(ScopedKey.namespace(scopedKey), ScopedKey.area(scopedKey));
         KeySelector key =
                 KeySelector.newBuilder().setKey(ScopedKey.key(scopedKey)).build();
-        return toChange(scope, key, false, featureLevel);
+        return toChange(scope, key, false, rules);
     }
 
     private static @Nullable RequiredPermission toChange(
-            Scope scope, KeySelector keys, boolean settingsUnchanged, int featureLevel) {
+            Scope scope, KeySelector keys, boolean settingsUnchanged, ApplyRules rules) {
         if (scope.area() == ScopedKey.USER_AREA) {
             return RequiredPermission.write(
-                    AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing(NameRange.of(keys), featureLevel));
+                    AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing(NameRange.of(keys), rules));
         }
         RecordResource records = RecordResource.of(keys);
         if (records == null) {
@@ -142,7 +142,7 @@ public final class CommandPermissions {
      *     needs only write permission
      */
     private void change(KeySelector keys, boolean settingsUnchanged) {
-        RequiredPermission require = toChange(scope, keys, settingsUnchanged, featureLevel);
+        RequiredPermission require = toChange(scope, keys, settingsUnchanged, rules);
         if (require != null) {
             checker.require(require);
         }
@@ -154,7 +154,7 @@ public final class CommandPermissions {
     /** A Consul put must check whether its key is locked, so a writer may compare the existence and revision of companion keys. */
     private void compare(Compare compare) {
         NameRange names = NameRange.of(compare.getKeys());
-        NameRange governing = governing(names, featureLevel);
+        NameRange governing = governing(names, rules);
         if (!governing.equals(names) && (compare.hasExists() || compare.hasModRevision())) {
             checker.require(
                     new RequiredPermission(READ_OR_WRITE, AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing));
@@ -164,12 +164,12 @@ public final class CommandPermissions {
     }
 
     private void read(NameRange names) {
-        checker.require(new RequiredPermission(
-                READ, AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing(names, featureLevel)));
+        checker.require(
+                new RequiredPermission(READ, AccessKind.ACCESS_KIND_KEYS, scope.namespace(), governing(names, rules)));
     }
 
-    private static NameRange governing(NameRange names, int featureLevel) {
-        return featureLevel >= FeatureLevel.OWNERSHIP ? ConsulKeys.governing(names) : names;
+    private static NameRange governing(NameRange names, ApplyRules rules) {
+        return rules.hasOwners() ? ConsulKeys.governing(names) : names;
     }
 
     private void locks(List<LockGuard> locks) {

@@ -12,7 +12,7 @@ import dev.store.raft.access.NameRange;
 import dev.store.raft.access.Owner;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.ApplyRules;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.lease.LeaseState;
 import java.util.List;
@@ -27,7 +27,7 @@ public final class LeaseAccess {
     private final AccessTable table;
     private final String principal;
     private final PermissionSet permissions;
-    private final int featureLevel;
+    private final ApplyRules rules;
 
     /** How a caller is related to a lease. */
     private enum Relation {
@@ -39,16 +39,16 @@ public final class LeaseAccess {
         OTHER
     }
 
-    public LeaseAccess(AccessTable table, String principal, PermissionSet permissions, int featureLevel) {
+    public LeaseAccess(AccessTable table, String principal, PermissionSet permissions, ApplyRules rules) {
         this.table = table;
         this.principal = principal;
         this.permissions = permissions;
-        this.featureLevel = featureLevel;
+        this.rules = rules;
     }
 
     /** The decisions for a caller outside the state machine. */
     public static LeaseAccess of(AccessTable table, String principal, PermissionSet permissions) {
-        return new LeaseAccess(table, principal, permissions, FeatureLevel.NEWEST);
+        return new LeaseAccess(table, principal, permissions, ApplyRules.NEWEST);
     }
 
     /** Whether the caller owns a lease, or may act for its owner. */
@@ -146,7 +146,7 @@ public final class LeaseAccess {
     }
 
     private boolean mayChange(PermissionSet held, ByteString scopedKey) {
-        RequiredPermission required = CommandPermissions.toChange(scopedKey, featureLevel);
+        RequiredPermission required = CommandPermissions.toChange(scopedKey, rules);
         return required == null || held.allows(required);
     }
 

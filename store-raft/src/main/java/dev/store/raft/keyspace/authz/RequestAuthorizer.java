@@ -8,7 +8,7 @@ import dev.store.api.v1.Txn;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.ApplyRules;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 
@@ -61,6 +61,6 @@ public final class RequestAuthorizer {
                         // Only the apply thread knows which keys are on the lease.
                     }
                 },
-                FeatureLevel.NEWEST);
+                ApplyRules.NEWEST);
     }
 }

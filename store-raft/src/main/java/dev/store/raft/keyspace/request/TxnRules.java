@@ -1,7 +1,7 @@
 package dev.store.raft.keyspace.request;
 
 import dev.store.api.Limits;
-import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.ApplyRules;
 import dev.store.raft.v1.Command;
 
 /** The protocol whose semantics and limits apply to a put, deletion or transaction. */
@@ -9,7 +9,7 @@ public enum TxnRules {
     STORE(Limits.VALUE_BYTES, Limits.TXN_DEPTH, Limits.RESULT_BYTES),
 
     /**
-     * The rules of etcd, from {@link FeatureLevel#ADAPTER_PARITY}. Nested compares see the state before the transaction. A range is
+     * The rules of etcd. Nested compares see the state before the transaction. A range is
      * returned whole or fails the command, and its count ignores the revision filters. A put checks its lease before its key.
      */
     ETCD(Limits.REQUEST_BYTES, Limits.ETCD_TXN_DEPTH, Limits.ETCD_RESULT_BYTES);
@@ -24,15 +24,13 @@ public enum TxnRules {
         this.resultBytes = resultBytes;
     }
 
-    /** The limit on the results of a command, given a {@link FeatureLevel#heapDivisor}. Store's own limit fits every heap. */
+    /** The limit on the results of a command, given a {@link ApplyRules#heapDivisor}. Store's own limit fits every heap. */
     public int resultBytes(int divisor) {
         return Math.max(Limits.RESULT_BYTES, resultBytes / divisor);
     }
 
-    /**
-     * Members that do not support the level ignore the command's flag, so all members must ignore it below that level.
-     */
-    public static TxnRules of(Command command, int featureLevel) {
-        return command.getEtcdRules() && featureLevel >= FeatureLevel.ADAPTER_PARITY ? ETCD : STORE;
+    /** The rules that a command asks for. Entries of an old feature level ignore its flag. */
+    public static TxnRules of(Command command, ApplyRules rules) {
+        return command.getEtcdRules() && rules.hasEtcdRules() ? ETCD : STORE;
     }
 }

@@ -5,7 +5,7 @@ import dev.store.raft.storage.OrderedReader;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Encodes the row with the {@link ImportMarks}, from feature level 12. This is a stored format. */
+/** Encodes the row with the {@link ImportMarks}. This is a stored format. */
 public final class ImportMarksRow {
     private ImportMarksRow() {}
 

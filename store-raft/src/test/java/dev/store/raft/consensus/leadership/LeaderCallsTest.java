@@ -8,7 +8,6 @@ import dev.store.api.error.StoreException;
 import dev.store.raft.MemberCalls;
 import dev.store.raft.consensus.Cluster;
 import dev.store.raft.consensus.UnreachableMember;
-import dev.store.raft.consensus.leadership.LeaderCalls.RetrySafety;
 import dev.store.raft.consensus.leadership.LeaderCalls.Target;
 import java.time.Duration;
 import java.util.Collections;

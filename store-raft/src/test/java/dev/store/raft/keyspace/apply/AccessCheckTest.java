@@ -29,7 +29,7 @@ import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.raft.access.Credential;
 import dev.store.raft.keyspace.Commands;
-import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.OldLevels;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.TestKeyspace;
@@ -54,7 +54,7 @@ class AccessCheckTest {
 
     @BeforeEach
     void enforceAccessControl() {
-        store.level = FeatureLevel.ACCESS;
+        store.level = OldLevels.ACCESS;
         apply("", record(RecordKind.USER, user("administrator"), "root"));
         apply("", record(RecordKind.ACCESS_MODE, mode(AccessMode.ACCESS_MODE_ENFORCE)));
         role("app", AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_WRITE);
@@ -217,7 +217,7 @@ class AccessCheckTest {
 
     @Test
     void anAdministratorWithoutPasswordCountsOnlyWhenItMakesTheChangeItself() {
-        store.level = FeatureLevel.OWNERSHIP;
+        store.level = OldLevels.OWNERSHIP;
         apply("root", record(RecordKind.USER, user("administrator"), "boss"));
 
         assertThat(code(apply("root", record(RecordKind.USER, user(), "root")))).isEqualTo("LAST_ADMINISTRATOR");
@@ -232,7 +232,7 @@ class AccessCheckTest {
 
     @Test
     void theLastPasswordOfAnAdministratorCannotBeRemovedByItsOwnLogin() {
-        store.level = FeatureLevel.OWNERSHIP;
+        store.level = OldLevels.OWNERSHIP;
         apply(
                 "root",
                 record(
@@ -254,7 +254,7 @@ class AccessCheckTest {
         Command mapped = put("other", "1").toBuilder().addRoles("writer").build();
 
         assertThat(code(apply("idp:k8s:web", mapped))).isEqualTo("PERMISSION_DENIED");
-        store.level = FeatureLevel.OWNERSHIP;
+        store.level = OldLevels.OWNERSHIP;
         assertThat(code(apply("idp:k8s:web", mapped))).isEmpty();
         assertThat(code(apply("idp:k8s:web", put("other", "2")))).isEqualTo("PERMISSION_DENIED");
         assertThat(code(apply("alice", mapped))).isEqualTo("PERMISSION_DENIED");
@@ -299,7 +299,7 @@ class AccessCheckTest {
     @Test
     void whatWasStoredIsInForceAgainAfterARestart() {
         TestKeyspace again = new TestKeyspace(rows);
-        again.level = FeatureLevel.ACCESS;
+        again.level = OldLevels.ACCESS;
 
         assertThat(code(again.apply(as("alice", put("app/a", "1"))))).isEmpty();
         assertThat(code(again.apply(as("alice", put("other", "1"))))).isEqualTo("PERMISSION_DENIED");
@@ -307,7 +307,7 @@ class AccessCheckTest {
 
     @Test
     void entriesOfOlderFeatureLevelsAreNotAuthorized() {
-        store.level = FeatureLevel.BOUNDED;
+        store.level = OldLevels.BOUNDED;
 
         assertThat(code(apply("", put("other", "1")))).isEmpty();
     }

@@ -3,7 +3,7 @@ package dev.store.raft.keyspace.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.ApplyRules;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
@@ -16,7 +16,7 @@ class PreviousValuesTest {
     @Test
     void aDeletedTokenKeepsItsValueBeyondTheLimit() {
         ByteString records = Scope.records(ScopedKey.DEFAULT_NAMESPACE).prefix();
-        Changes changes = new Changes(2, 0, "", new PreviousValues(1), new EntryBudget(FeatureLevel.NEWEST), 1);
+        Changes changes = new Changes(2, 0, "", new PreviousValues(1), new EntryBudget(ApplyRules.NEWEST), 1);
 
         changes.add(ByteString.copyFromUtf8("large"), null, ofSize((int) PreviousValues.MAX_BYTES));
         changes.add(ByteString.copyFromUtf8("small"), null, ofSize(40));

@@ -20,7 +20,7 @@ import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.SortTarget;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
-import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.OldLevels;
 import dev.store.raft.keyspace.TestKeyspace;
 import dev.store.raft.storage.MemoryStore;
 import dev.store.raft.v1.Command;
@@ -33,15 +33,15 @@ class TxnRulesTest {
 
     @BeforeEach
     void useTheLevelOfTheRules() {
-        store.level = FeatureLevel.ADAPTER_PARITY;
+        store.level = OldLevels.ADAPTER_PARITY;
     }
 
     @Test
     void nestedComparesSeeEarlierOperationsUnlessEtcdRulesApply() {
-        store.level = FeatureLevel.OWNERSHIP;
+        store.level = OldLevels.OWNERSHIP;
         assertThat(nestedCompareSeesPut(etcd(putThenCompare("old level")))).isTrue();
 
-        store.level = FeatureLevel.ADAPTER_PARITY;
+        store.level = OldLevels.ADAPTER_PARITY;
         assertThat(nestedCompareSeesPut(putThenCompare("store"))).isTrue();
         assertThat(nestedCompareSeesPut(etcd(putThenCompare("etcd")))).isFalse();
     }
@@ -94,14 +94,14 @@ class TxnRulesTest {
         };
         long revision = store.keyspace.revision();
         store.heapDivisor = 8;
-        store.level = FeatureLevel.CLEANUP;
+        store.level = OldLevels.CLEANUP;
 
         assertThat(store.applyAll(commands))
                 .extracting(result -> result.getFailure().getCode())
                 .containsExactly("TOO_LARGE", "RESULT_TOO_LARGE", "RESULT_TOO_LARGE", "RESULT_TOO_LARGE");
         assertThat(store.keyspace.revision()).isEqualTo(revision);
 
-        store.level = FeatureLevel.ZOOKEEPER;
+        store.level = OldLevels.ZOOKEEPER;
         assertThat(store.applyAll(commands))
                 .extracting(result -> result.getFailure().getCode())
                 .containsOnly("");

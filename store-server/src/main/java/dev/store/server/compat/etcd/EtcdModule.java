@@ -2,7 +2,6 @@ package dev.store.server.compat.etcd;
 
 import dev.store.api.error.StoreException;
 import dev.store.raft.Replica;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.compat.etcd.auth.EtcdAuth;
 import dev.store.server.compat.etcd.auth.StreamLogins;
 import dev.store.server.compat.etcd.concurrency.EtcdElections;
@@ -14,7 +13,6 @@ import dev.store.server.compat.etcd.kv.EtcdKv;
 import dev.store.server.compat.etcd.kv.EtcdLeases;
 import dev.store.server.compat.etcd.protocol.EtcdContext;
 import dev.store.server.compat.etcd.protocol.EtcdHeaders;
-import dev.store.server.compat.etcd.protocol.FeatureLevelBarrier;
 import dev.store.server.compat.etcd.protocol.InitialRevision;
 import dev.store.server.compat.etcd.watch.EtcdWatch;
 import dev.store.server.core.access.LoginRenewal;
@@ -23,7 +21,6 @@ import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.watch.WatchLimits;
 import dev.store.server.settings.LimitsSettings;
 import io.grpc.BindableService;
@@ -54,8 +51,6 @@ public final class EtcdModule implements ServerModule {
                 serverContext.reads(),
                 headers,
                 new InitialRevision(replica, serverContext.reads()),
-                new FeatureLevelBarrier(new FeatureLevelCheck(
-                        replica, serverContext.records(), FeatureLevel.ADAPTER_PARITY)::isReached),
                 serverContext.threads().watches());
         EtcdLeases leases = new EtcdLeases(
                 context,

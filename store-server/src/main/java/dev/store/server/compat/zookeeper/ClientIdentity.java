@@ -9,7 +9,6 @@ import dev.store.api.v1.AccessMode;
 import dev.store.raft.Caller;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.BuiltInRoles;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.znode.ZnodeAcls;
 import dev.store.raft.keyspace.znode.ZnodePermissions;
 import dev.store.raft.v1.TokenHolder;
@@ -30,7 +29,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -46,7 +44,6 @@ final class ClientIdentity {
     static final String TOKEN_USER = "store-token:";
 
     private final Authorizer authorizer;
-    private final IntSupplier featureLevel;
     private final Channel channel;
     private final Caller anonymous;
     private final Metadata headers = new Metadata();
@@ -62,9 +59,8 @@ final class ClientIdentity {
 
     private @Nullable AccessTable permissionsTable;
 
-    ClientIdentity(Authorizer authorizer, IntSupplier featureLevel, Channel channel, String namespace) {
+    ClientIdentity(Authorizer authorizer, Channel channel, String namespace) {
         this.authorizer = authorizer;
-        this.featureLevel = featureLevel;
         this.channel = channel;
         // Without the zone of an IPv6 address.
         String address = ((InetSocketAddress) channel.remoteAddress())
@@ -80,12 +76,9 @@ final class ClientIdentity {
         return caller;
     }
 
-    /** The identities for ACLs. A valid token has its holder, with the current roles, once all members can evaluate that. */
+    /** The identities for ACLs. A valid token has its holder, with the current roles. */
     List<ZnodeIdentity> identities() {
-        if (token == null
-                || caller.principal().isEmpty()
-                || featureLevel.getAsInt() < FeatureLevel.IMPORT
-                || !authorizer.isValid(caller)) {
+        if (token == null || caller.principal().isEmpty() || !authorizer.isValid(caller)) {
             return identities;
         }
         return identities.stream()

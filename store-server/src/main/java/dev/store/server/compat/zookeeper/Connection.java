@@ -56,8 +56,7 @@ final class Connection extends SimpleChannelInboundHandler<ByteBuf> implements O
         this.shared = shared;
         this.channel = channel;
         this.memory = memory;
-        this.client = new ClientIdentity(
-                shared.context().authorizer(), shared.context().replica()::featureLevel, channel, shared.namespace());
+        this.client = new ClientIdentity(shared.context().authorizer(), channel, shared.namespace());
         this.outbox = new Outbox(channel, memory, this);
         this.watcher = new WatchTable.Watcher(outbox::add, shared::admitWatch);
         this.requests = new RequestQueue(shared, this, client, outbox, memory);

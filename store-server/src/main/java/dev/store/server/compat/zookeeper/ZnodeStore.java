@@ -7,13 +7,11 @@ import dev.store.api.internal.Sha256;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.v1.Area;
 import dev.store.raft.v1.SessionRecord;
 import dev.store.raft.v1.ZnodeCommand;
 import dev.store.raft.v1.ZnodeResult;
 import dev.store.server.core.module.ServerContext;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.settings.ZooKeeperSettings;
 import java.security.MessageDigest;
 import java.security.SecureRandom;
@@ -27,13 +25,11 @@ final class ZnodeStore {
     private final ServerContext context;
     private final ZnodeTree tree;
     private final ZooKeeperSettings settings;
-    private final FeatureLevelCheck level;
 
     ZnodeStore(ServerContext context, ZnodeTree tree) {
         this.context = context;
         this.tree = tree;
         this.settings = context.settings().zookeeper();
-        this.level = new FeatureLevelCheck(context.replica(), context.records(), FeatureLevel.ZOOKEEPER);
     }
 
     /** Creates a session that is not stored yet. */
@@ -51,7 +47,7 @@ final class ZnodeStore {
         if (context.replica().info().leader() == null) {
             return CompletableFuture.failedFuture(new StoreException(ErrorCode.NO_LEADER, "no leader is known"));
         }
-        return level.isReached().thenRun(() -> level.require("ZooKeeper's protocol"));
+        return CompletableFuture.completedFuture(null);
     }
 
     CompletableFuture<Session> open(Caller caller, Session session) {

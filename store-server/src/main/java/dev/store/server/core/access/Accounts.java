@@ -3,27 +3,20 @@ package dev.store.server.core.access;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.v1.AccessAction;
-import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TxnResult;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.core.read.Reads;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.OptimisticRetry;
-import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.Records;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -34,13 +27,6 @@ public final class Accounts {
     /** The limit on attempts. Conflicts are rare, because only writes to the same user or role conflict. */
     private static final int ATTEMPTS = 20;
 
-    /** How many times the feature level is polled. */
-    private static final int LEVEL_POLLS = 16;
-
-    private static final Executor LATER = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
-
-    private static final Caller JOB = Caller.job("access");
-
     private final Replica replica;
     private final Reads reads;
     private final Records records;
@@ -48,14 +34,12 @@ public final class Accounts {
     private final Logins logins;
     private final SharedLogins sharedLogins;
     private final LoginRenewal renewal;
-    private final FeatureLevelCheck newActions;
     private volatile Supplier<CompletableFuture<?>> enforcementCheck = () -> CompletableFuture.completedFuture(null);
 
     public Accounts(Replica replica, Reads reads, Records records) {
         this.replica = replica;
         this.reads = reads;
         this.records = records;
-        this.newActions = new FeatureLevelCheck(replica, records, FeatureLevel.PRODUCTION_CONFIG);
         this.logins = new Logins(this, replica);
         this.sharedLogins = new SharedLogins(logins, replica, System::currentTimeMillis);
         this.renewal = new LoginRenewal(this, replica, System::currentTimeMillis);
@@ -91,19 +75,6 @@ public final class Accounts {
         return renewal;
     }
 
-    /** Changes a role, unless some members do not know an added action. They would refuse every further change of the role. */
-    public CompletableFuture<AccountChangeResult> changeRole(Caller caller, RoleChange change, List<Grant> added) {
-        boolean known = added.stream()
-                .flatMap(grant -> grant.getActionsValueList().stream())
-                .allMatch(action -> action <= AccessAction.ACCESS_ACTION_MANAGE_VALUE);
-        return known
-                ? change(caller, change)
-                : newActions
-                        .isReached()
-                        .thenRun(() -> newActions.require("the actions reveal, approve and override"))
-                        .thenCompose(new ContextPropagator().wrap(supported -> change(caller, change)));
-    }
-
     /** Runs a linearizable read of users, roles and tokens. */
     public <T> CompletableFuture<T> read(Function<AccountView, T> read) {
         return reads.large(ReadOptions.getDefaultInstance(), view -> read.apply(new AccountView(view)));
@@ -132,8 +103,7 @@ public final class Accounts {
                     return new Planned(draft.command(), draft.hasChanges() ? null : unchanged(draft));
                 })
                 .thenCompose(propagator.wrap(planned -> planned.known == null
-                        ? awaitFeatureLevel(LEVEL_POLLS)
-                                .thenCompose(propagator.wrap(known -> records.commit(planned.command)))
+                        ? records.commit(planned.command)
                         : CompletableFuture.completedFuture(planned.known)))
                 .thenApply(result -> result.getTxn().getSucceeded()
                         ? Optional.of(new AccountChangeResult(result.getRevision(), shown(result.getTxn())))
@@ -166,24 +136,5 @@ public final class Accounts {
         List<KeyValue> entries =
                 txn.getResults(txn.getResultsCount() - 1).getRange().getEntriesList();
         return entries.isEmpty() ? null : entries.get(0);
-    }
-
-    /**
-     * Waits until all members support access control, because older members would not enforce it. In a new cluster it
-     * takes a moment until all versions are known.
-     */
-    private CompletableFuture<?> awaitFeatureLevel(int polls) {
-        if (replica.featureLevel() >= FeatureLevel.ACCESS) {
-            return CompletableFuture.completedFuture(null);
-        }
-        if (polls == 0) {
-            throw new StoreException(
-                    ErrorCode.NOT_READY,
-                    "some members do not support access control (expected: all members upgraded to this"
-                            + " version; see \"store status\")");
-        }
-        // A new feature level takes effect with the next log entry, and an idle cluster writes none.
-        return records.commit(RecordCommand.by(JOB).build())
-                .thenComposeAsync(done -> awaitFeatureLevel(polls - 1), LATER);
     }
 }

@@ -13,7 +13,6 @@ import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.records.ContentTrees;
 import dev.store.server.core.records.HostAddress;
 import dev.store.server.core.traffic.PolicyDocument;
-import dev.store.server.core.traffic.UpgradeCheck;
 import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -27,16 +26,10 @@ public final class GatewayParser {
     public static final String GROUP = "store.gateway";
 
     private final ContentTrees trees;
-    private final UpgradeCheck upgrade = new UpgradeCheck();
 
     /** @param trees parses the content of entries */
     public GatewayParser(ContentTrees trees) {
         this.trees = trees;
-    }
-
-    /** The check that all members can parse a new version. */
-    public UpgradeCheck upgradeCheck() {
-        return upgrade;
     }
 
     /** The permission to read a gateway, which its proxies also need. */

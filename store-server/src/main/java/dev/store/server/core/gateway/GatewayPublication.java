@@ -24,7 +24,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -73,7 +72,6 @@ public final class GatewayPublication implements ContentRule {
                 "checking the gateway " + draft.name(),
                 WorkBudget.SHORT_STEPS,
                 () -> parser.read(draft.name(), draft.type(), draft.content(), document));
-        parser.upgradeCheck().require(document);
         document.refuseIgnoredNames();
         Set<String> required = EffectiveRoute.of(spec).stream()
                 .flatMap(route -> route.jwt().stream())
@@ -87,11 +85,6 @@ public final class GatewayPublication implements ContentRule {
                                 + " in the gateway, a host or a route)"));
         certificates.check(spec, document);
         document.throwIfInvalid();
-    }
-
-    @Override
-    public Optional<String> newFeature(Draft draft) {
-        return Optional.of("gateway " + draft.name());
     }
 
     private GatewaySpec read(Draft draft) {

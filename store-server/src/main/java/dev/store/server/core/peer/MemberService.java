@@ -145,7 +145,7 @@ public final class MemberService extends MemberGrpc.MemberImplBase {
 
     @Override
     public void status(StatusRequest request, StreamObserver<StatusResponse> call) {
-        // Members of older versions expect the Raft peer id in the field where clients get the member name.
+        // Members expect the Raft peer id in the field where clients get the member name.
         UnaryResponses.respond(
                 call,
                 () -> calls.status()

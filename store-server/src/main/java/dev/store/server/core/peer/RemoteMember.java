@@ -186,14 +186,7 @@ final class RemoteMember implements MemberCalls {
                 .build();
         CompletableFuture<Outcome> streamed =
                 keepAlives.trySend(Request.newBuilder().setKeepAlive(request));
-        if (streamed == null) {
-            return keepAlive(request);
-        }
-        // An older version knows only the unary method.
-        return streamed.thenApply(Outcome::getKeepAlive)
-                .exceptionallyCompose(failure -> GrpcErrors.fromGrpc(failure).code() == ErrorCode.UNIMPLEMENTED
-                        ? keepAlive(request)
-                        : CompletableFuture.failedFuture(failure));
+        return streamed == null ? keepAlive(request) : streamed.thenApply(Outcome::getKeepAlive);
     }
 
     @Override

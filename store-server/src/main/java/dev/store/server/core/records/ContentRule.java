@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigType;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -29,14 +28,6 @@ public interface ContentRule {
      * @throws StoreException with SCHEMA_VIOLATED if it must not be published
      */
     void check(Draft draft);
-
-    /**
-     * Describes the first part of a valid content that members below {@code FeatureLevel.PROXY_POLICIES} cannot interpret. Such a
-     * content is refused until a rolling upgrade is complete.
-     */
-    default Optional<String> newFeature(Draft draft) {
-        return Optional.empty();
-    }
 
     /**
      * Refuses a content that would get around the protection of a service. It runs whenever a content is about to reach further

@@ -123,6 +123,11 @@ public record SettingType<T>(
                 label, parser, allowed.or(value::equals), range + ", or " + text + " for " + meaning, list);
     }
 
+    /** Returns this type with advice after its bounds. */
+    public SettingType<T> noting(String advice) {
+        return new SettingType<>(label, parser, allowed, range + "; " + advice, list);
+    }
+
     /** A type that allows every value that its parser accepts. */
     public static <T> SettingType<T> any(String label, Function<String, T> parser) {
         return new SettingType<>(label, parser, value -> true, "", false);

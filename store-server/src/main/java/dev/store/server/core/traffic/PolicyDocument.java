@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRoute;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -32,11 +31,6 @@ public final class PolicyDocument {
         } else {
             reader.message("", tree, into);
         }
-    }
-
-    /** Describes the parts that were read and need an {@link UpgradeCheck}. */
-    Set<String> newFeatures() {
-        return reader.newFeatures();
     }
 
     /** Adds an error for each name that the key of its item would silently replace. */

@@ -32,18 +32,12 @@ public final class PolicyParser {
             "(retry\\.(budgetPercent|backoff|maxBackoff)|rateLimit\\.(per|burst)|ejection\\.(afterFailures|time)|breaker\\..*)$");
 
     private final ContentTrees trees;
-    private final UpgradeCheck upgrade = new UpgradeCheck();
 
     /**
      * @param trees parses the content of entries
      */
     public PolicyParser(ContentTrees trees) {
         this.trees = trees;
-    }
-
-    /** The check that all members can parse a new version. */
-    public UpgradeCheck upgradeCheck() {
-        return upgrade;
     }
 
     /**

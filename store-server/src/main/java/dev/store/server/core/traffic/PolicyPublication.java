@@ -11,7 +11,6 @@ import dev.store.server.core.records.ServiceDirectory;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -56,19 +55,7 @@ public final class PolicyPublication implements ContentRule {
 
     @Override
     public void check(Draft draft) {
-        if (parser.readDraft(draft.name(), draft.type(), draft.content(), note -> {})
-                .hasConsent()) {
-            parser.upgradeCheck().requireConsent();
-        }
-        PolicyDocument document = new PolicyDocument(draft.name());
-        document.read(parser.tree(draft.name(), draft.type(), draft.content()), TrafficPolicy.newBuilder());
-        parser.upgradeCheck().require(document);
-    }
-
-    @Override
-    public Optional<String> newFeature(Draft draft) {
-        return NewPolicyFields.firstIn(parser.tree(draft.name(), draft.type(), draft.content()))
-                .map(field -> field + " in traffic policies");
+        var _ = parser.readDraft(draft.name(), draft.type(), draft.content(), note -> {});
     }
 
     @Override

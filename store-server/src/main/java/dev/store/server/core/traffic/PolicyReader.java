@@ -39,18 +39,11 @@ final class PolicyReader {
     private static final Pattern FREE_TEXT =
             Pattern.compile("(hosts\\[\\d+]\\.)?routes\\[\\d+]\\.(name|(request|response)Headers\\..*)");
 
-    private static final Set<String> NEW_FIELDS = Set.of(
-            "store.v1.GatewaySpec.keep_double_slashes",
-            "store.v1.GatewayIssuer.jwks_cache_duration_ms",
-            "store.v1.TrafficPolicy.connection_idle_timeout_ms",
-            "store.v1.TrafficPolicy.keep_double_slashes");
-
     private final PolicyProblems problems;
     private final boolean asWritten;
     private final Set<String> zeros = new LinkedHashSet<>();
     private final Map<String, JsonNode> emptyConditions = new LinkedHashMap<>();
     private final Set<String> ignoredNames = new LinkedHashSet<>();
-    private final Set<String> newFeatures = new LinkedHashSet<>();
 
     /** @param asWritten whether a text field keeps an unquoted number or boolean as it was written */
     PolicyReader(PolicyProblems problems, boolean asWritten) {
@@ -71,11 +64,6 @@ final class PolicyReader {
     /** The positions of the items of a mapping whose field {@code name} contradicts their key. */
     Set<String> ignoredNames() {
         return ignoredNames;
-    }
-
-    /** Describes the parts that members below {@code FeatureLevel.APPLICATIONS} cannot read. */
-    Set<String> newFeatures() {
-        return newFeatures;
     }
 
     TrafficPolicy read(JsonNode tree) {
@@ -111,9 +99,7 @@ final class PolicyReader {
     private void field(String path, JsonNode value, PolicyFields.Field field, Message.Builder target) {
         FieldDescriptor descriptor = field.descriptor();
         boolean part = descriptor.isRepeated() || descriptor.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
-        if (NEW_FIELDS.contains(descriptor.getFullName())) {
-            newFeatures.add(path);
-        }
+
         if (field.isRestriction() && (value.isNull() || (value.isArray() && value.isEmpty()))) {
             problems.add(path, "is empty (expected: a value; to lift this restriction, remove the field)");
             return;
@@ -279,15 +265,13 @@ final class PolicyReader {
             problems.add(path, describe(value) + " (expected: at most " + LONGEST + " printable characters)");
             return null;
         }
-        if (text.codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
-            newFeatures.add("emoji in " + path);
-            if (!FREE_TEXT.matcher(path).matches()) {
-                problems.add(
-                        path,
-                        describe(value)
-                                + " (expected: no emoji or other character above U+FFFF; percent-encode it in a path or query)");
-                return null;
-            }
+        if (text.codePoints().anyMatch(Character::isSupplementaryCodePoint)
+                && !FREE_TEXT.matcher(path).matches()) {
+            problems.add(
+                    path,
+                    describe(value)
+                            + " (expected: no emoji or other character above U+FFFF; percent-encode it in a path or query)");
+            return null;
         }
         return text;
     }

@@ -258,7 +258,7 @@ final class AccessService implements BindableService {
     private CompletableFuture<ChangeRoleResponse> changeRole(Caller caller, ChangeRoleRequest request) {
         RoleChange change = RoleChange.of(
                 request.getName(), request.getCreate(), request.getAddGrantsList(), request.getRemoveGrantsList());
-        return accounts.changeRole(caller, change, request.getAddGrantsList())
+        return accounts.change(caller, change)
                 .thenApply(changed -> ChangeRoleResponse.newBuilder()
                         .setHeader(headers.at(changed.revision()))
                         .setRole(AccountProtos.role(changed.account(AccessRoleRecord.parser())))

@@ -3,7 +3,6 @@ package dev.store.server.service.configuration;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigSubscribeRequest;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.concurrent.RetentionClock;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.metrics.MetricsCollector;
@@ -12,7 +11,6 @@ import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.ContentRule;
 import dev.store.server.core.records.ContentTrees;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.Records;
 import dev.store.server.core.regions.CopiedData;
@@ -97,19 +95,12 @@ public final class ConfigModule implements ServerModule {
     @Override
     public void open(ServerContext serverContext, Ports ports) {
         Records records = serverContext.records();
-        PublishValidator validator = new PublishValidator(
-                view,
-                rules,
-                serverContext.authorizer(),
-                new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PROXY_POLICIES));
+        PublishValidator validator = new PublishValidator(view, rules, serverContext.authorizer());
         KeyManager manager = new KeyManager(serverContext, keyring);
         keys = manager;
         manager.start();
         ports.grpc().addInternal(manager);
-        Secrets secrets = new Secrets(
-                manager,
-                serverContext.authorizer(),
-                new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PLANS));
+        Secrets secrets = new Secrets(manager, serverContext.authorizer());
 
         ConfigContext context = context(serverContext, validator, secrets);
         copies = new CopiedConfiguration(context, serverContext, regions);
@@ -124,8 +115,7 @@ public final class ConfigModule implements ServerModule {
     private ConfigContext context(ServerContext serverContext, PublishValidator validator, Secrets secrets) {
         Records records = serverContext.records();
         References references = new References(view.references(), records, secrets, serverContext.authorizer());
-        CopiedGroups copied =
-                new CopiedGroups(regions, () -> serverContext.replica().featureLevel() >= FeatureLevel.REGIONS);
+        CopiedGroups copied = new CopiedGroups(regions);
         return new ConfigContext(
                 view,
                 records,
@@ -133,16 +123,9 @@ public final class ConfigModule implements ServerModule {
                 serverContext.reads().pool(),
                 new OptimisticTxnRunner(records, references, copied),
                 validator,
-                new DraftFormats(
-                        validator,
-                        new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PRODUCTION_CONFIG)),
+                new DraftFormats(validator),
                 new VersionExpiry(view, serverContext.reads(), serverContext.clock()),
                 serverContext.authorizer(),
-                new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PRODUCTION_CONFIG),
-                new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.IMPORT),
-                new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.APPLICATIONS),
-                new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.CLEANUP),
-                new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PLANS),
                 secrets,
                 references,
                 copied);
@@ -197,10 +180,7 @@ public final class ConfigModule implements ServerModule {
                         serverContext.threads().watches(),
                         openPlans(serverContext, context)));
         ports.grpc().addInternal(rolloutStatus);
-        ports.grpc()
-                .add(new ReviewService(
-                        context,
-                        new FeatureLevelCheck(serverContext.replica(), records, FeatureLevel.PRODUCTION_CONFIG)));
+        ports.grpc().add(new ReviewService(context));
         // A multiplexed stream is stopped as a whole, by its own module.
         topic = new Topic<>(
                 ConfigGrpc.getSubscribeMethod(),

@@ -5,7 +5,6 @@ import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.WatchServicesRequest;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.concurrent.RetentionClock;
@@ -15,7 +14,6 @@ import dev.store.server.core.metrics.ScrapeTargets;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.InstanceWriter;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ServiceDirectory;
@@ -36,7 +34,6 @@ import dev.store.server.service.discovery.registry.LeftoverExpiry;
 import dev.store.server.service.discovery.registry.RegistryWriter;
 import dev.store.server.service.discovery.registry.ServiceRegistry;
 import dev.store.server.service.discovery.request.ActiveCheckValidator;
-import dev.store.server.service.discovery.request.UpgradeValidator;
 import dev.store.server.service.discovery.view.ServiceView;
 import dev.store.server.service.discovery.view.ServiceViewDirectory;
 import dev.store.server.settings.ChecksSettings;
@@ -91,21 +88,15 @@ public final class DiscoveryModule implements ServerModule {
         writer = new RegistryWriter(registry);
         ActiveCheckValidator checks =
                 new ActiveCheckValidator(context.settings().checks());
-        UpgradeValidator upgrade = new UpgradeValidator(
-                new FeatureLevelCheck(context.replica(), context.records(), FeatureLevel.ADAPTER_PARITY));
+
         startJobs(context, registry);
         DiscoveryService service = new DiscoveryService(
                 registry,
                 new Heartbeats(context.replica(), registry, context.headers()),
                 context.headers(),
-                instance -> {
-                    checks.check(instance);
-                    return upgrade.check(instance);
-                },
+                checks,
                 context.authorizer(),
-                new FailoverPolicies(
-                        new FailoverTargets(regions, known()),
-                        new FeatureLevelCheck(context.replica(), context.records(), FeatureLevel.REGIONS)));
+                new FailoverPolicies(new FailoverTargets(regions, known())));
         ServiceWatches opened = new ServiceWatches(
                 view, watchSources(context), context.threads().watches());
         view.follow(opened);

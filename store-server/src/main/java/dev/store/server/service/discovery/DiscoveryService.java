@@ -47,6 +47,7 @@ import dev.store.server.core.subscription.SingleSubscriptionStream;
 import dev.store.server.service.discovery.regions.FailoverPolicies;
 import dev.store.server.service.discovery.registry.Heartbeats;
 import dev.store.server.service.discovery.registry.ServiceRegistry;
+import dev.store.server.service.discovery.request.ActiveCheckValidator;
 import dev.store.server.service.discovery.request.CheckRequests;
 import dev.store.server.service.discovery.request.InstanceKey;
 import dev.store.server.service.discovery.request.InstanceRequests;
@@ -83,7 +84,7 @@ final class DiscoveryService {
     private final ServiceRegistry registry;
     private final Heartbeats heartbeats;
     private final ResponseHeaders headers;
-    private final RegistrationRules rules;
+    private final ActiveCheckValidator checks;
     private final Authorizer authorizer;
     private final FailoverPolicies failover;
     private final RegionView regions;
@@ -92,7 +93,7 @@ final class DiscoveryService {
             ServiceRegistry registry,
             Heartbeats heartbeats,
             ResponseHeaders headers,
-            RegistrationRules rules,
+            ActiveCheckValidator checks,
             Authorizer authorizer,
             FailoverPolicies failover) {
         this.failover = failover;
@@ -100,7 +101,7 @@ final class DiscoveryService {
         this.registry = registry;
         this.heartbeats = heartbeats;
         this.headers = headers;
-        this.rules = rules;
+        this.checks = checks;
         this.authorizer = authorizer;
     }
 
@@ -192,8 +193,8 @@ final class DiscoveryService {
         request.getReplacesList().forEach(ref -> InstanceRequests.ref("replaces", ref));
         CheckRequests.results(request);
         String replaced = replacedAddress(caller, instance);
-        return rules.check(instance)
-                .thenCompose(allowed -> registry.register(caller, request))
+        checks.check(instance);
+        return registry.register(caller, request)
                 .thenApply(revision -> withOverride(caller, instance)
                         .setHeader(headers.at(revision))
                         .setTtlMs(instance.getTtlMs())
@@ -292,13 +293,12 @@ final class DiscoveryService {
     private CompletableFuture<SetPolicyResponse> setPolicy(Caller caller, SetPolicyRequest request) {
         InstanceRequests.name("service", request.getService());
         InstanceRequests.policy(request.getPolicy());
-        return failover.check(caller.namespace(), request.getService(), request.getPolicy())
-                .thenCompose(warnings -> registry.setPolicy(
-                                caller, request.getService(), request.hasPolicy() ? request.getPolicy() : null)
-                        .thenApply(result -> SetPolicyResponse.newBuilder()
-                                .setHeader(headers.at(result.getRevision()))
-                                .addAllWarnings(warnings)
-                                .build()));
+        List<String> warnings = failover.check(caller.namespace(), request.getService(), request.getPolicy());
+        return registry.setPolicy(caller, request.getService(), request.hasPolicy() ? request.getPolicy() : null)
+                .thenApply(result -> SetPolicyResponse.newBuilder()
+                        .setHeader(headers.at(result.getRevision()))
+                        .addAllWarnings(warnings)
+                        .build());
     }
 
     private CompletableFuture<ForgetServiceResponse> deleteService(Caller caller, ForgetServiceRequest request) {
@@ -396,11 +396,5 @@ final class DiscoveryService {
     private CompletableFuture<Long> fresh(ReadOptions read) {
         Requests.read(read);
         return registry.records().fresh(read);
-    }
-
-    /** Checks of a registration that depend on the member's settings or the cluster's version. */
-    interface RegistrationRules {
-        /** Throws or fails if the instance may not be registered here. */
-        CompletableFuture<?> check(Instance instance);
     }
 }

@@ -23,7 +23,6 @@ import dev.store.raft.Caller;
 import dev.store.raft.HeapScale;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.consensus.datadir.DiskSpace;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.HistoryQuery;
 import dev.store.raft.keyspace.KeyEvent;
@@ -43,7 +42,6 @@ import dev.store.raft.v1.ImportCommand;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.module.ServerContext;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.ZnodeImports;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
@@ -63,12 +61,10 @@ final class ImportService implements BindableService {
 
     private final ServerContext context;
     private final Supplier<ZnodeImports> znodes;
-    private final FeatureLevelCheck level;
 
     ImportService(ServerContext context, Supplier<ZnodeImports> znodes) {
         this.context = context;
         this.znodes = znodes;
-        this.level = new FeatureLevelCheck(context.replica(), context.records(), FeatureLevel.IMPORT);
     }
 
     @Override
@@ -110,12 +106,10 @@ final class ImportService implements BindableService {
         return ImportScope.newBuilder().setZnode(request.getZnode()).build();
     }
 
-    /** Completes when the feature level is reached, and this member knows all earlier batches. */
+    /** Completes when this member knows all earlier batches. */
     private CompletableFuture<Long> admit(ImportBatch batch) {
         ImportRequests.validate(batch);
-        return level.isReached()
-                .thenRun(() -> level.require("imports"))
-                .thenCompose(reached -> context.records().fresh(LINEARIZABLE));
+        return context.records().fresh(LINEARIZABLE);
     }
 
     private CompletableFuture<ImportResponse> write(Caller sender, ImportRequest request) {

@@ -11,7 +11,6 @@ import dev.store.server.core.peer.v1.LocalLoadRequest;
 import dev.store.server.core.peer.v1.LocalLoadResponse;
 import dev.store.server.core.peer.v1.LocalSamplesResponse;
 import dev.store.server.core.peer.v1.MaintenancePeerGrpc;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -73,9 +72,7 @@ final class ClusterStatusReport extends MaintenancePeerGrpc.MaintenancePeerImplB
                 complete.addAllSamples(response.getSamplesList());
             } else if (failure != null) {
                 complete.setSamplesError(
-                        Status.fromThrowable(failure).getCode() == Status.Code.UNIMPLEMENTED
-                                ? "the member runs an older version, which keeps no request samples"
-                                : String.valueOf(GrpcErrors.fromGrpc(failure).getMessage()));
+                        String.valueOf(GrpcErrors.fromGrpc(failure).getMessage()));
             }
         }
         return complete.build();

@@ -8,7 +8,6 @@ import dev.store.server.core.peer.ClusterSurvey;
 import dev.store.server.core.peer.v1.LocalLoadRequest;
 import dev.store.server.core.peer.v1.LocalLoadResponse;
 import dev.store.server.core.peer.v1.MaintenancePeerGrpc;
-import io.grpc.Status;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -94,11 +93,7 @@ final class FailoverHeadroom {
         List<LocalLoadResponse> loads = new ArrayList<>();
         for (ClusterSurvey.Result<LocalLoadResponse> result : results) {
             LocalLoadResponse load = result.response();
-            if (result.failure() != null
-                    && Status.fromThrowable(result.failure()).getCode() == Status.Code.UNIMPLEMENTED) {
-                // A member of an older version has room, but does not say how much.
-                return List.of();
-            }
+
             if (load != null && (result.member().learner() == learner || isNotable(load))) {
                 loads.add(load);
             }

@@ -13,7 +13,6 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RecordKey;
@@ -24,7 +23,6 @@ import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.quota.Namespaces;
-import dev.store.server.core.records.FeatureLevelCheck;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
@@ -71,11 +69,9 @@ final class NamespaceService implements BindableService {
                     .asAdminAction();
 
     private final ServerContext context;
-    private final FeatureLevelCheck level;
 
     NamespaceService(ServerContext context) {
         this.context = context;
-        this.level = new FeatureLevelCheck(context.replica(), context.records(), FeatureLevel.CLEANUP);
     }
 
     @Override
@@ -87,11 +83,7 @@ final class NamespaceService implements BindableService {
     }
 
     private CompletableFuture<DeleteNamespaceResponse> delete(Caller caller, DeleteNamespaceRequest request) {
-        NamespaceDeletion deletion = new NamespaceDeletion(context, caller, request);
-        return level.isReached().thenCompose(reached -> {
-            level.require("the deletion of namespaces");
-            return deletion.run();
-        });
+        return new NamespaceDeletion(context, caller, request).run();
     }
 
     private CompletableFuture<ListNamespacesResponse> list(Caller caller, ListNamespacesRequest request) {

@@ -64,14 +64,8 @@ final class Exports {
                             .setHeader(context.server().headers().at(revision))
                             .build());
         }
-        return context.level()
-                .isReached()
-                .thenCompose(reached -> context.fresh())
+        return context.fresh()
                 .thenCompose(revision -> pool.submit(() -> {
-                    if (!context.level().isKnownReached()) {
-                        throw RegionContext.failed(
-                                "the source has not finished its upgrade, or holds its feature level");
-                    }
                     requireOwn(caller.namespace(), selection);
                     RegionDescribeResponse.Builder response = RegionDescribeResponse.newBuilder()
                             .setHeader(context.server().headers().at(revision))

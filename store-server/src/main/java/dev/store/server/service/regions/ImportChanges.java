@@ -55,8 +55,6 @@ record ImportChanges(RegionContext context, SourceClients sources) {
 
     /** Waits until the views are current, and returns their revision. */
     long begin() {
-        var _ = context.level().isReached().join();
-        context.level().require("links between regions");
         return context.fresh().join();
     }
 

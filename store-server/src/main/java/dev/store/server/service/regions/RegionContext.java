@@ -5,7 +5,6 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.FoundingId;
 import dev.store.server.core.module.ServerContext;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.regions.CopiedData;
 import dev.store.server.core.regions.CopyProgress;
 import dev.store.server.core.regions.ImportId;
@@ -20,11 +19,7 @@ import java.util.concurrent.CompletableFuture;
  * @param parts the services that own the copied data
  */
 record RegionContext(
-        ServerContext server,
-        RegionView regions,
-        CopyProgress progress,
-        Map<ImportId.Part, CopiedData> parts,
-        FeatureLevelCheck level) {
+        ServerContext server, RegionView regions, CopyProgress progress, Map<ImportId.Part, CopiedData> parts) {
 
     CopiedData part(ImportId.Part part) {
         return Objects.requireNonNull(parts.get(part));

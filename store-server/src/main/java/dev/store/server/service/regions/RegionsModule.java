@@ -11,7 +11,6 @@ import dev.store.api.v1.RegionSelection;
 import dev.store.api.v1.RegionsGrpc;
 import dev.store.raft.Caller;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.admission.WorkClass;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
@@ -20,7 +19,6 @@ import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.read.ReadPool;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.regions.CopiedData;
@@ -77,12 +75,7 @@ public final class RegionsModule implements ServerModule {
 
     @Override
     public void open(ServerContext server, Ports ports) {
-        RegionContext context = new RegionContext(
-                server,
-                regions,
-                progress,
-                parts.get(),
-                new FeatureLevelCheck(server.replica(), server.records(), FeatureLevel.REGIONS));
+        RegionContext context = new RegionContext(server, regions, progress, parts.get());
         SourceClients sources = new SourceClients(server.settings().cluster().linkCredentials());
         RegionReport opened = new RegionReport(context, services);
         report = opened;

@@ -108,7 +108,6 @@ record SourceClients(Optional<Path> credentials) {
         String cause = String.valueOf(error.getMessage());
         return switch (error.code()) {
             case LINK_FAILED -> cause;
-            case UNIMPLEMENTED -> "region " + region + " runs a version of Store without links; upgrade it first";
             case UNAUTHENTICATED -> "region " + region + " refuses the link's credential: " + cause;
             case PERMISSION_DENIED ->
                 "region " + region + " refuses the link, or its role does not cover the import: " + cause;

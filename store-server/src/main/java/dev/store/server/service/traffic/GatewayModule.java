@@ -34,7 +34,6 @@ public final class GatewayModule implements ServerModule {
 
     @Override
     public void open(ServerContext context, Ports ports) {
-        parser.upgradeCheck().open(context.replica(), context.records());
         ports.grpc().add(new GatewayService(parser, gateways, policies, services, context).bound());
     }
 }

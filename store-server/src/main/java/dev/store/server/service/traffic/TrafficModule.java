@@ -48,7 +48,6 @@ public final class TrafficModule implements ServerModule {
 
     @Override
     public void open(ServerContext context, Ports ports) {
-        parser.upgradeCheck().open(context.replica(), context.records());
         RouteExplainer explainer = new RouteExplainer(
                 parser,
                 policies,

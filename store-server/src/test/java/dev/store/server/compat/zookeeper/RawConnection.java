@@ -2,10 +2,6 @@ package dev.store.server.compat.zookeeper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.raft.Caller;
-import dev.store.raft.Replica;
-import dev.store.raft.keyspace.FeatureLevel;
-import dev.store.server.core.records.RecordCommand;
 import dev.store.server.testing.TestCluster;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -45,15 +41,7 @@ final class RawConnection implements AutoCloseable {
 
     /** Connects once the node accepts sessions, because this client does not retry. */
     static RawConnection to(TestCluster.Node node) throws IOException {
-        Replica replica = node.server().replica();
-        TestCluster.await("the feature level", () -> {
-            // A level takes effect with a log entry.
-            if (replica.featureLevel() < FeatureLevel.ZOOKEEPER) {
-                replica.propose(RecordCommand.by(Caller.job("test")).build()).join();
-            }
-            return replica.featureLevel() >= FeatureLevel.ZOOKEEPER
-                    && replica.info().leader() != null;
-        });
+        TestCluster.await("a ready node", node::ready);
         return new RawConnection(new Socket(InetAddress.getLoopbackAddress(), node.zooKeeperPort()));
     }
 

@@ -13,6 +13,7 @@ import dev.store.raft.MemberTerm;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.HealthReport;
 import dev.store.raft.v1.KeepAliveReply;
 import dev.store.raft.v1.MembershipChange;
 import dev.store.raft.v1.RenewedLease;
@@ -234,6 +235,7 @@ class RemoteMemberTest {
 
     /** A fake member whose responses the test sets. */
     private static final class FakeMember implements MemberCalls {
+
         private final CompletableFuture<Void> received = new CompletableFuture<>();
         private volatile @Nullable Command proposed;
         private volatile MembershipChange change = MembershipChange.getDefaultInstance();
@@ -247,6 +249,11 @@ class RemoteMemberTest {
                 return new CompletableFuture<>();
             }
             return failure == null ? CompletableFuture.completedFuture(value) : CompletableFuture.failedFuture(failure);
+        }
+
+        @Override
+        public CompletableFuture<HealthReport> exchangeHealth(HealthReport caller) {
+            return CompletableFuture.completedFuture(caller);
         }
 
         @Override

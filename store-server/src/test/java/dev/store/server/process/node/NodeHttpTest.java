@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,7 @@ class NodeHttpTest {
     }
 
     private void start(Endpoint listen, boolean chosen) throws IOException {
-        http.start(port, new HttpSettings(Optional.of(listen), chosen));
+        http.start(port, new HttpSettings(Optional.of(listen), chosen, List.of()));
     }
 
     @Test

@@ -36,6 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -217,7 +218,7 @@ class IssuerTokensTest {
 
     private IssuerTokens tokens(String place) {
         Issuer issuer = new Issuer(
-                new AccessSettings(ISSUER, AUDIENCE, place, "sub")
+                new AccessSettings(ISSUER, AUDIENCE, place, "sub", List.of(), Optional.empty())
                         .allProviders()
                         .get(0),
                 Runnable::run,

@@ -52,7 +52,14 @@ class S3TargetTest {
 
     private Target open(String url) {
         return new S3Target(
-                "s3://bucket/p", new BackupSettings.S3(url, "us-east-1", Optional.of(credentials), Optional.empty()));
+                "s3://bucket/p",
+                new BackupSettings.S3(
+                        url,
+                        "us-east-1",
+                        Optional.of(credentials),
+                        Optional.empty(),
+                        BackupSettings.CredentialSource.FILE,
+                        false));
     }
 
     private static Reply page(boolean truncated, String extra, String... names) {

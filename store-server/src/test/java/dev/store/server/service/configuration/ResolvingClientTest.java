@@ -28,10 +28,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests resolved subscriptions of the Java client, on a member that supports them and on one that does not. */
+/** Tests resolved subscriptions of the Java client. */
 class ResolvingClientTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final AtomicInteger GROUPS = new AtomicInteger();
@@ -64,24 +62,23 @@ class ResolvingClientTest {
         cluster.close();
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aRotationArrivesAlsoAcrossReconnectionsAndAnUpgrade(boolean upgraded) throws Exception {
+    @Test
+    void aRotationArrivesAlsoAcrossReconnections() throws Exception {
         publish(secret("v: 1"));
         publish(yaml(group + "/mid", "v: ${" + db + ":v}"));
         publish(yaml(app, "v: ${" + group + "/mid:v}"));
-        try (OlderMember member = new OlderMember(cluster.node(0), upgraded);
+        try (SubscriptionProxy member = new SubscriptionProxy(cluster.node(0));
                 StoreClient client = StoreClient.connect(member.endpoint());
                 ConfigSubscriber subscriber = plan(client).resolved().start(this::apply)) {
             subscriber.begun().join();
             publish(secret("v: 2"));
             awaitRunning(db, 2);
 
-            member.restart(upgraded, () -> publish(secret("v: 3")));
+            member.restart(() -> publish(secret("v: 3")));
             awaitRunning(db, 3);
-            member.restart(upgraded, () -> TestCluster.await("the disconnection", () -> running(db) == -1));
+            member.restart(() -> TestCluster.await("the disconnection", () -> running(db) == -1));
             awaitRunning(db, 3);
-            member.restart(true, () -> publish(secret("v: 4")));
+            member.restart(() -> publish(secret("v: 4")));
             awaitRunning(db, 4);
             awaitRunning(app, 1);
 
@@ -89,12 +86,11 @@ class ResolvingClientTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void aRejectionAbortsTheCanaryOfASecretWithoutQuotingIt(boolean upgraded) throws Exception {
+    @Test
+    void aRejectionAbortsTheCanaryOfASecretWithoutQuotingIt() throws Exception {
         publish(secret("v: good"));
         publish(yaml(app, "v: ${" + db + ":v}"));
-        try (OlderMember member = new OlderMember(cluster.node(0), upgraded);
+        try (SubscriptionProxy member = new SubscriptionProxy(cluster.node(0));
                 StoreClient client = StoreClient.connect(member.endpoint());
                 ConfigSubscriber subscriber = plan(client).resolved().start(this::apply)) {
             subscriber.begun().join();
@@ -113,7 +109,7 @@ class ResolvingClientTest {
     @Test
     void aSubscriberThatResolvesByItselfSendsNoReasonEither() throws Exception {
         publish(yaml(app, "bad: ${" + db + ":v}"));
-        try (OlderMember member = new OlderMember(cluster.node(0), false);
+        try (SubscriptionProxy member = new SubscriptionProxy(cluster.node(0));
                 StoreClient client = StoreClient.connect(member.endpoint());
                 ConfigSubscriber subscriber = plan(client).start(this::apply)) {
             subscriber.begun().join();
@@ -122,11 +118,10 @@ class ResolvingClientTest {
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void anUnresolvedEntryHasNoDefaultsAndKeepsItsLastGoodValue(boolean upgraded) throws Exception {
+    @Test
+    void anUnresolvedEntryHasNoDefaultsAndKeepsItsLastGoodValue() throws Exception {
         publish(yaml(app, "v: ${" + db + ":v}"));
-        try (OlderMember member = new OlderMember(cluster.node(0), upgraded);
+        try (SubscriptionProxy member = new SubscriptionProxy(cluster.node(0));
                 StoreClient client = StoreClient.connect(member.endpoint());
                 LiveConfig live = plan(client).resolved().open(WAIT)) {
             assertThatThrownBy(() -> live.values(app))
@@ -211,7 +206,7 @@ class ResolvingClientTest {
 
     /** The content with which an application starts while its member is down. */
     private String offline(boolean resolved) throws Exception {
-        try (OlderMember member = new OlderMember(cluster.node(0), true);
+        try (SubscriptionProxy member = new SubscriptionProxy(cluster.node(0));
                 StoreClient client = StoreClient.connect(member.endpoint())) {
             member.close();
             ConfigPlan plan = plan(client).cachedIn(cache).cacheAfter(Duration.ZERO);
@@ -227,7 +222,7 @@ class ResolvingClientTest {
     void aSubscriberStaysInTheStatusOfASecretUntilItRunsAVersionWithoutIt() throws Exception {
         publish(secret("v: 1"));
         publish(yaml(app, "v: ${" + db + ":v}"));
-        try (OlderMember member = new OlderMember(cluster.node(0), true);
+        try (SubscriptionProxy member = new SubscriptionProxy(cluster.node(0));
                 StoreClient client = StoreClient.connect(member.endpoint());
                 ConfigSubscriber subscriber = plan(client).resolved().start(this::apply)) {
             subscriber.begun().join();
@@ -237,12 +232,27 @@ class ResolvingClientTest {
             publish(secret("v: 2"));
             assertThat(running(db)).isEqualTo(1);
 
-            member.restart(true, () -> TestCluster.await("the disconnection", () -> running(db) == -1));
+            member.restart(() -> TestCluster.await("the disconnection", () -> running(db) == -1));
             awaitRunning(db, 1);
 
             publish(yaml(app, "v: good"));
             awaitRunning(app, 3);
             assertThat(running(db)).isEqualTo(-1);
+        }
+    }
+
+    @Test
+    void placeholdersThatAMemberHasNotResolvedNeverReachTheApplication() throws Exception {
+        publish(yaml(db, "v: 1"));
+        publish(yaml(app, "v: ${" + db + ":v}"));
+        try (SubscriptionProxy member = new SubscriptionProxy(cluster.node(0));
+                StoreClient client = StoreClient.connect(member.endpoint())) {
+            member.ignoreResolve();
+            try (ConfigSubscriber subscriber = plan(client).resolved().start(this::apply)) {
+                assertThatThrownBy(() -> subscriber.begun().join())
+                        .hasMessageContaining("does not resolve placeholders");
+                assertThat(received).isEmpty();
+            }
         }
     }
 

@@ -123,7 +123,7 @@ class MigratedZooKeeperIT {
         }
 
         // These options once reset the counters.
-        migrate.verified("--prefix /ch --max-sequence 25 --allow-incomplete");
+        migrate.verified("--prefix /ch --allow-incomplete");
 
         try (ClickHouse first = new ClickHouse(directory.resolve("r1"), cluster.zookeeperEndpoints());
                 ClickHouse second = new ClickHouse(directory.resolve("r2"), cluster.zookeeperEndpoints())) {

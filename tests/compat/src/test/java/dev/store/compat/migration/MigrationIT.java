@@ -215,18 +215,14 @@ class MigrationIT extends RerunCases {
                     new ACL(1, ZooKeeperClient.OPEN.getId()));
             source.create(
                     "/acl/kerberos", CreateMode.PERSISTENT, ZooKeeperClient.OPEN, new ACL(31, new Id("sasl", "kafka")));
-            assertThat(run(
-                            5,
-                            migrate("zookeeper", servers.zooKeeper, "/acl").replace("zookeeper-user", "wrong")
-                                    + " --max-sequence 2"))
+            assertThat(run(5, migrate("zookeeper", servers.zooKeeper, "/acl").replace("zookeeper-user", "wrong")))
                     .contains(
                             "/acl/secret: the credential may not read it",
                             "/acl/masked: its ACL is hidden",
                             "scheme sasl");
             assertThat(target.read("/acl/")).isEmpty();
 
-            String incomplete =
-                    migrate("zookeeper", servers.zooKeeper, "/acl") + " --allow-incomplete --max-sequence 2";
+            String incomplete = migrate("zookeeper", servers.zooKeeper, "/acl") + " --allow-incomplete";
             run(0, incomplete);
             assertThat(source.read("/acl/")).containsAllEntriesOf(target.read("/acl/"));
             Map<String, String> copied = target.read("/acl/");

@@ -50,7 +50,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("essential")
 class RollingUpgradeIT {
     private static final String HOLD = "cluster.max-feature-level";
-    private static final int LOWEST_HOLD = 6;
+    private static final int OLD_LEVEL = 10;
     private static final int PREVIOUS_JAVA = 17;
     private static final Pattern FAILURE = Pattern.compile("FATAL|status=INTERNAL|damaged|cannot open the state");
 
@@ -141,29 +141,85 @@ class RollingUpgradeIT {
         requireCleanLogs();
     }
 
-    /** A hold at the previous release's level has no effect while both builds have the same level, so this test uses a lower one. */
     @Test
-    void oneMemberHoldsTheLevelUnderLeadersOfBothVersions() {
-        Node holder = cluster.node("n1");
-        Node old = cluster.node("n2");
-        holder.set(HOLD, Integer.toString(LOWEST_HOLD));
-        old.useJars(previous);
-        cluster.nodes().forEach(Node::start);
-        awaitReady();
-        for (Node leader : List.of(old, cluster.node("n3"))) {
-            lead(leader, cluster.nodes());
-            String polled = "feature level: " + LOWEST_HOLD + ", supported by all 3 members";
-            await(polled, () -> leader.logTail(Integer.MAX_VALUE).contains(polled));
-            awaitLevel(LOWEST_HOLD);
-        }
-        requireHold(holder);
+    void aMemberUnderALeaderThatHoldsAnOldLevelSaysSoAndTakesNoWrite() {
+        startPreviousAtOldLevel();
+        Node upgraded = cluster.followers().get(0);
+        assertThat(upgraded.terminate(Await.TIMEOUT)).isZero();
+        upgraded.useJars(current);
+        upgraded.start();
+        assertThat(upgraded.awaitExit(Await.TIMEOUT)).isEqualTo(2);
+        assertThat(upgraded.logTail(10)).contains(HOLD, "end a lower hold on 0.4.0");
 
-        holder.unset(HOLD);
-        assertThat(holder.terminate(Await.TIMEOUT)).isZero();
-        holder.start();
+        upgraded.unset(HOLD);
+        upgraded.start();
+
+        String reason = "feature level: " + OLD_LEVEL + " (expected: at least 14)";
+        await("the reason", () -> store("status").contains(reason));
+        assertThat(upgraded.client().isReady()).isFalse();
+        assertThat(cluster.command(cluster.directory())
+                        .run("put", "k", "v", "--timeout", "5s", "--endpoints", upgraded.clientEndpoint())
+                        .exitCode())
+                .isNotZero();
+        assertThat(store("get k --endpoints " + cluster.leader().clientEndpoint()))
+                .contains("not found");
+    }
+
+    /** Version 0.4.0 raises the level of a new cluster only with a write, which no client makes here. */
+    @Test
+    void aMemberBecomesReadyUnderThePreviousReleaseInAClusterWithoutWrites() {
+        Node added = cluster.node("n3");
+        List<Node> old = List.of(cluster.node("n1"), cluster.node("n2"));
+        cluster.nodes().forEach(node -> node.set("cluster.founding", "majority"));
+        old.forEach(node -> node.useJars(previous));
+        old.forEach(Node::start);
+        await(
+                old,
+                "two ready members",
+                () -> old.stream().allMatch(node -> node.client().isReady()));
+        assertThat(old.get(0).client().status().getFeatureLevel().getCurrent()).isOne();
+
+        added.start();
+
         awaitReady();
-        awaitLevel(previousLevel);
+        assertThat(added.client().status().getFeatureLevel().getCurrent()).isEqualTo(previousLevel);
+    }
+
+    /** The members are killed, so the new version must apply entries of the old level before its own. */
+    @Test
+    void aClusterAtAnOldLevelIsUpgradedWithAFullStop() {
+        startPreviousAtOldLevel();
+        Node behind = cluster.followers().get(0);
+        behind.kill();
+        store("put before stop --endpoints "
+                + cluster.nodes().stream()
+                        .filter(node -> node != behind)
+                        .map(Node::clientEndpoint)
+                        .collect(Collectors.joining(",")));
+        cluster.nodes().stream().filter(node -> node != behind).forEach(Node::kill);
+
+        for (Node node : cluster.nodes()) {
+            node.unset(HOLD);
+            node.useJars(current);
+            node.start();
+        }
+
+        awaitReady();
+        assertThat(behind.client().status().getFeatureLevel().getCurrent()).isGreaterThanOrEqualTo(previousLevel);
+        assertThat(store("get before --serializable --endpoints " + behind.clientEndpoint()))
+                .contains("stop");
         MemberHashes.requireEqual(cluster, Await.TIMEOUT);
+        requireCleanLogs();
+    }
+
+    private void startPreviousAtOldLevel() {
+        for (Node node : cluster.nodes()) {
+            node.set(HOLD, Integer.toString(OLD_LEVEL));
+            node.useJars(previous);
+            node.start();
+        }
+        awaitReady();
+        awaitLevel(OLD_LEVEL);
     }
 
     private void upgrade(UpgradeLoadProcess load) {
@@ -231,17 +287,6 @@ class RollingUpgradeIT {
             return cluster.nodes().stream()
                     .allMatch(node -> node.client().status().getFeatureLevel().getCurrent() == level);
         });
-    }
-
-    private void requireHold(Node holder) {
-        assertThat(store("status")).contains("feature level: held at " + LOWEST_HOLD);
-        assertThat(store("doctor")).contains("feature level: held at", HOLD + " differs");
-        store("role add reviewers");
-        for (String line : List.of(
-                "config publish app/held a=b --type ini", "role grant reviewers approve --kind configuration")) {
-            assertThat(store(line + " --endpoints " + holder.clientEndpoint()))
-                    .contains(HOLD + " holds the feature level");
-        }
     }
 
     private String store(String line) {

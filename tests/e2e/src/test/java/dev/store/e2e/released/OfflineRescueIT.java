@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("essential")
 class OfflineRescueIT {
     @ParameterizedTest
-    @MethodSource("dev.store.e2e.released.Release#promised")
+    @MethodSource("dev.store.e2e.released.Release#all")
     void theDirectoryOfAKilledMemberYieldsAtLeastItsLastBackup(Release release, @TempDir Path directory)
             throws IOException {
         try (FileSystem zip = FileSystems.newFileSystem(release.data());

@@ -27,7 +27,7 @@ record Release(Path directory) {
 
     private static final Path ALL = Path.of("src", "test", "resources", "released");
 
-    /** All recorded commits. Their data must still open. */
+    /** All releases. Their data must still open. */
     static Stream<Release> all() {
         try (Stream<Path> entries = Files.list(ALL)) {
             return entries.filter(Files::isDirectory).sorted().map(Release::new).toList().stream();
@@ -36,14 +36,7 @@ record Release(Path directory) {
         }
     }
 
-    /** The released commits, whose command output must also stay compatible. */
-    static Stream<Release> promised() {
-        return Stream.of("f19ef70", "c3596341", "6bd8500a", "4d6c3f63", "3d4bafe04")
-                .map(Release::shared)
-                .map(Release::new);
-    }
-
-    /** The commits from 4d6c3f63 on, which have a continuous backup and interrupted migrations. */
+    /** The releases from 0.3.0 on, which have a continuous backup and interrupted migrations. */
     static Stream<Release> withContinuousBackup() {
         return all().filter(release -> Files.exists(release.continuousBackup()));
     }

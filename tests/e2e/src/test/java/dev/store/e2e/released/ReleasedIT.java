@@ -201,9 +201,8 @@ class ReleasedIT {
         }
     }
 
-    /** Only released commits promise compatible output. The other recorded commits are there for their stored data. */
     @ParameterizedTest
-    @MethodSource("dev.store.e2e.released.Release#promised")
+    @MethodSource(ALL)
     void writeCommandsGiveTheSameOutput(Release release) {
         try (Cluster cluster = Cluster.start(1, Map.of("history.keep-time", "1d"))) {
             requireResponses(release, cluster.leader(), "writes.txt", JsonCompatibility::missingShape);

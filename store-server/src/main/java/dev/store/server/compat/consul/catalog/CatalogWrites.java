@@ -94,7 +94,7 @@ final class CatalogWrites {
     private CompletableFuture<?> store() {
         CatalogNode present = lookup.node(name);
         CatalogNode node = wantedNode(present);
-        boolean mayRecord = registrar.upgraded() && lookup.permissions().mayWriteNodes();
+        boolean mayRecord = lookup.permissions().mayWriteNodes();
         InstanceEdit service = serviceEdit(node, mayRecord);
         String serviceId = service == null ? "" : service.instance().getId();
         Map<String, InstanceEdit> edits = new LinkedHashMap<>();

@@ -27,10 +27,8 @@ import java.util.stream.Stream;
 /**
  * Performs the writes to the service registry for one Consul request, with optimistic concurrency. The writes are
  * computed from a linearizable read, and the request is retried if an instance changes between that read and its write.
- *
- * @param upgraded whether all members support node records and per-check options
  */
-public record ConsulRegistrar(ConsulRequest request, InstanceIdLookup lookup, boolean upgraded) {
+public record ConsulRegistrar(ConsulRequest request, InstanceIdLookup lookup) {
     /** The maximum number of attempts. In each round, one of the writers that compete for an instance succeeds. */
     private static final int ATTEMPTS = 32;
 
@@ -39,13 +37,11 @@ public record ConsulRegistrar(ConsulRequest request, InstanceIdLookup lookup, bo
             ConsulRequest request,
             CompletableFuture<ConsulPermissions> authorized,
             Function<ConsulRegistrar, CompletableFuture<?>> write) {
-        return authorized.thenCompose(permissions -> request.backend()
-                .isUpgraded(request)
-                .thenCompose(upgraded -> attempt(
-                        () -> request.backend()
-                                .instanceLookup(request, permissions)
-                                .thenCompose(lookup -> write.apply(new ConsulRegistrar(request, lookup, upgraded))),
-                        1)));
+        return authorized.thenCompose(permissions -> attempt(
+                () -> request.backend()
+                        .instanceLookup(request, permissions)
+                        .thenCompose(lookup -> write.apply(new ConsulRegistrar(request, lookup))),
+                1));
     }
 
     private static CompletableFuture<Void> attempt(Supplier<CompletableFuture<?>> write, int number) {
@@ -102,7 +98,7 @@ public record ConsulRegistrar(ConsulRequest request, InstanceIdLookup lookup, bo
 
     CompletableFuture<?> write(InstanceEdit edit) {
         edit.replaceChecks(check -> check.hasAlias() ? withReadableTarget(check, edit) : check);
-        return request.call(DiscoveryGrpc.getRegisterMethod(), edit.request(request.namespace(), upgraded));
+        return request.call(DiscoveryGrpc.getRegisterMethod(), edit.request(request.namespace()));
     }
 
     /**

@@ -7,7 +7,6 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceOrBuilder;
 import dev.store.api.v1.InstanceRef;
-import dev.store.api.v1.Port;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.server.compat.consul.model.ConsulCheckJson;
 import dev.store.server.compat.consul.model.ConsulInstanceJson;
@@ -28,7 +27,6 @@ import java.util.function.UnaryOperator;
  * instance, and its request fails if the instance has changed meanwhile.
  */
 public final class InstanceEdit {
-    private static final int OLD_WEIGHT_MAX = 10_000;
 
     private final Map<String, Check> checks = new LinkedHashMap<>();
     private final Map<String, CheckState> results = new LinkedHashMap<>();
@@ -149,16 +147,10 @@ public final class InstanceEdit {
         checks.replaceAll((name, check) -> change.apply(check));
     }
 
-    /**
-     * Builds the registration request.
-     *
-     * @param upgraded whether all members support per-check options
-     */
-    RegisterRequest request(String namespace, boolean upgraded) {
+    /** Builds the registration request. */
+    RegisterRequest request(String namespace) {
         Instance.Builder whole = instance.clone().addAllChecks(checks.values());
-        if (!upgraded) {
-            moveOptionsToInstance(whole);
-        }
+
         RegisterRequest.Builder request = RegisterRequest.newBuilder();
         if (changesMaintenance) {
             request.setOverrideDraining(whole.getDraining());
@@ -205,37 +197,6 @@ public final class InstanceEdit {
         old.getPortsList().stream()
                 .filter(port -> !port.getName().startsWith(ConsulInstanceJson.CHECK_PORT))
                 .forEach(instance::addPorts);
-    }
-
-    /** The reverse of {@link #moveOptionsToChecks}, for a cluster in a rolling upgrade. */
-    private static void moveOptionsToInstance(Instance.Builder instance) {
-        instance.setWeight(Math.min(instance.getWeight(), OLD_WEIGHT_MAX));
-        for (Check.Builder check : instance.getChecksBuilderList()) {
-            if (check.hasReported()) {
-                instance.setTtlMs(
-                        Math.max(instance.getTtlMs(), check.getReported().getTtlMs()));
-                check.getReportedBuilder().clearTtlMs();
-            }
-            long after = check.getDeregisterAfterMs();
-            if (after > 0 && (instance.getDeregisterAfterMs() == 0 || after < instance.getDeregisterAfterMs())) {
-                instance.setDeregisterAfterMs(after);
-            }
-            int number = check.getPortNumber();
-            if (number != 0) {
-                Port port = instance.getPortsList().stream()
-                        .filter(each -> each.getNumber() == number)
-                        .findFirst()
-                        .orElse(Port.newBuilder()
-                                .setName(ConsulInstanceJson.CHECK_PORT + number)
-                                .setNumber(number)
-                                .build());
-                if (!instance.getPortsList().contains(port)) {
-                    instance.addPorts(port);
-                }
-                setPort(check, port.getName());
-            }
-            check.clearDeregisterAfterMs().clearPortNumber();
-        }
     }
 
     private static Check.Builder setPort(Check.Builder check, String name) {

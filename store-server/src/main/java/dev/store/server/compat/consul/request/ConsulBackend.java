@@ -19,7 +19,6 @@ import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.authz.LeaseAccess;
 import dev.store.raft.keyspace.request.Requests;
@@ -32,7 +31,6 @@ import dev.store.server.core.collections.ConcatenatedList;
 import dev.store.server.core.collections.LazyLists;
 import dev.store.server.core.http.AdapterCalls;
 import dev.store.server.core.module.ServerContext;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.ResolvedInstance;
@@ -74,7 +72,6 @@ public final class ConsulBackend {
     private final ServerContext context;
     private final ServiceDirectory services;
     private final RegionView regions;
-    private final FeatureLevelCheck level;
     private final CatalogChanges changes;
 
     public ConsulBackend(AdapterCalls calls, ServerContext context, ServiceDirectory services, RegionView regions) {
@@ -82,7 +79,6 @@ public final class ConsulBackend {
         this.calls = calls;
         this.context = context;
         this.services = services;
-        this.level = new FeatureLevelCheck(context.replica(), context.records(), FeatureLevel.ADAPTER_PARITY);
         this.changes = new CatalogChanges(services, context.threads().watches());
         services.addListener(changes);
     }
@@ -219,11 +215,6 @@ public final class ConsulBackend {
                 && reported.getNumber() <= owner.state().getStatusValue()) {
             var _ = context.replica().keepAliveSoon(lookup.namespace(), List.of(lease));
         }
-    }
-
-    /** Whether all members support node records and per-check options. */
-    public CompletableFuture<Boolean> isUpgraded(ConsulRequest request) {
-        return request.onEventLoop(level.isReached());
     }
 
     /** The entries of those keys that exist, by key, from one linearizable read. */

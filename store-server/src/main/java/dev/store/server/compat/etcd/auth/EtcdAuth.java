@@ -133,7 +133,6 @@ public final class EtcdAuth implements BindableService {
 
     private CompletableFuture<AuthDisableResponse> disable(Caller caller, AuthDisableRequest request) {
         if (authorizer.table().mode() == AccessMode.ACCESS_MODE_OFF) {
-            // Writes nothing, so this also works while older members could not apply the change.
             return CompletableFuture.completedFuture(
                     AuthDisableResponse.newBuilder().setHeader(headers.now()).build());
         }

@@ -205,9 +205,7 @@ public final class EtcdWaitQueue {
     private CompletableFuture<CommandResult> commit(Caller caller, Txn.Builder txn) {
         Command command = caller.command().setTxn(txn).build();
         return context.initialRevision()
-                .before(() -> context.featureLevelBarrier()
-                        .await(command)
-                        .thenCompose(admitted -> context.replica().propose(command)))
+                .before(() -> context.replica().propose(command))
                 .thenApply(UnaryResponses::successful);
     }
 

@@ -177,11 +177,7 @@ public final class EtcdKv implements BindableService {
     private CompletableFuture<CommandResult> propose(Command.Builder command) {
         Command built = command.setEtcdRules(true).build();
         Duration left = CallDeadline.remaining();
-        return initialRevision
-                .before(() -> context.featureLevelBarrier()
-                        .await(built)
-                        .thenCompose(admitted -> replica.propose(built, left)))
-                .thenApply(UnaryResponses::successful);
+        return initialRevision.before(() -> replica.propose(built, left)).thenApply(UnaryResponses::successful);
     }
 
     private static ReadOptions options(boolean serializable) {

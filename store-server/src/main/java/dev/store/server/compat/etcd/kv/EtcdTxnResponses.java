@@ -1,8 +1,5 @@
 package dev.store.server.compat.etcd.kv;
 
-import dev.store.api.Limits;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.DeleteResult;
 import dev.store.api.v1.PutResult;
 import dev.store.api.v1.RangeResult;
@@ -97,14 +94,7 @@ final class EtcdTxnResponses {
 
     private static RangeResponse range(RangeRequest request, RangeResult result, ResponseHeader header) {
         long limit = RangeOrder.limit(request);
-        if (result.getMore() && result.getEntriesCount() < limit) {
-            // Only below feature level 5. From then on, the state machine refuses such a transaction before it changes
-            // anything.
-            throw new StoreException(
-                    ErrorCode.RESULT_TOO_LARGE,
-                    "request_range: the transaction was applied, but its range exceeds " + Limits.PAGE_ENTRIES
-                            + " keys or " + Limits.PAGE_BYTES + " bytes; upgrade all members to raise this limit");
-        }
+
         Stream<KeyValue> entries = result.getEntriesList().stream().map(EtcdKeyValues::of);
         if (RangeOrder.sortsFirstKeysOnly(request)) {
             entries = entries.sorted(RangeOrder.of(request))

@@ -12,12 +12,7 @@ import java.util.concurrent.Executor;
  * @param executor runs the short tasks of streams and of waiting calls
  */
 public record EtcdContext(
-        Replica replica,
-        Reads reads,
-        EtcdHeaders headers,
-        InitialRevision initialRevision,
-        FeatureLevelBarrier featureLevelBarrier,
-        Executor executor) {
+        Replica replica, Reads reads, EtcdHeaders headers, InitialRevision initialRevision, Executor executor) {
     /** Options for a local read that waits until this member has applied a revision. */
     public static ReadOptions atLeast(long revision) {
         return ReadOptions.newBuilder()

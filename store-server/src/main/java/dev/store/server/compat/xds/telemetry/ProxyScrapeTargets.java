@@ -73,8 +73,6 @@ public final class ProxyScrapeTargets implements HttpAdapter {
         List<String> namespaces = context.queryParams().getAll(NAMESPACE);
         ArrayNode groups = JsonNodeFactory.instance.arrayNode();
         proxies.getClientsList().stream()
-                // A member of an older version ignores the filter.
-                .filter(proxy -> !proxy.getMetrics().isEmpty())
                 .filter(proxy -> namespaces.isEmpty() || namespaces.contains(proxy.getNamespace()))
                 .map(ProxyScrapeTargets::group)
                 .distinct()

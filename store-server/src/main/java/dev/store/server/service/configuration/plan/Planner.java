@@ -153,8 +153,7 @@ public final class Planner {
             if (release != null) {
                 summary.addAllWarnings(release.warnings());
             }
-            summary.setSeparateRequests(steps.stream().anyMatch(ConfigPlanStep::getNeedsApproval)
-                    && !context.plans().isReached().join());
+
             return order.items(proposed);
         }
     }

@@ -36,7 +36,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Starts, updates, promotes and aborts canary releases. */
@@ -152,17 +151,7 @@ public final class CanaryChanges {
 
         @Override
         public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
-            return context.validator()
-                    .awaitFeatureLevel(Stream.of(name))
-                    .thenCompose(known -> context.formats().awaitFeatureLevel(Stream.of(request.getDraft())))
-                    .thenCompose(known -> request.getAutoAbort() > 0
-                            ? context.autoAbort().isReached()
-                            : CompletableFuture.completedFuture(true))
-                    .thenCompose(known -> request.getRejectionsFromCount() > 0
-                            ? context.rejectionsFrom().isReached()
-                            : CompletableFuture.completedFuture(true))
-                    .thenCompose(known -> BaseStates.read(context, List.of(name)))
-                    .thenCompose(bases -> planOn(revision, bases));
+            return BaseStates.read(context, List.of(name)).thenCompose(bases -> planOn(revision, bases));
         }
 
         private CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> planOn(
@@ -170,15 +159,12 @@ public final class CanaryChanges {
             if (request.hasDraft()) {
                 return new SecretDrafts(context, caller)
                         .prepare(List.of(new Publication.Item(name, request.getDraft())), bases)
-                        .thenCompose(ready -> planInPool(revision, bases, null, false));
+                        .thenCompose(ready -> planInPool(revision, bases, null));
             }
             EntryState state = bases.state(name);
             return state.canary() == null
-                    ? planInPool(revision, bases, null, false)
-                    : context.canarySteps()
-                            .isReached()
-                            .thenCompose(withStep ->
-                                    content(state).thenCompose(kept -> planInPool(revision, bases, kept, withStep)));
+                    ? planInPool(revision, bases, null)
+                    : content(state).thenCompose(kept -> planInPool(revision, bases, kept));
         }
 
         /** Starts the record of the release. New content keeps the setting, but not the rejections of the old content. */
@@ -189,11 +175,8 @@ public final class CanaryChanges {
             if (request.hasAutoAbort()) {
                 record.setAutoAbort(request.getAutoAbort());
             }
-            if (request.getAutoAbort() > 0) {
-                context.autoAbort().require("canary releases that abort by themselves");
-            }
+
             if (request.getRejectionsFromCount() > 0) {
-                context.rejectionsFrom().require("canary releases that count only some principals");
                 AutoAbort.requireReaders(context, name, request.getRejectionsFromList());
                 record.clearRejectionsFrom().addAllRejectionsFrom(request.getRejectionsFromList());
             }
@@ -205,7 +188,7 @@ public final class CanaryChanges {
 
         /** @param kept the canary version, if only the rule changes */
         private CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> planInPool(
-                long revision, BaseStates bases, @Nullable ConfigEntry kept, boolean withStep) {
+                long revision, BaseStates bases, @Nullable ConfigEntry kept) {
             EntryState state = bases.state(name);
             return context.pool().work().submit(caller, () -> {
                 RecordCommand command = RecordCommand.by(caller);
@@ -218,9 +201,7 @@ public final class CanaryChanges {
                         : keepVersion(command, name, state);
                 if (kept != null) {
                     context.validator().authorize(caller, START, Map.of(name, kept), command, revision);
-                    if (withStep) {
-                        putStep(command, kept, Action.ACTION_RULE_CHANGED, request.getAuthor(), request.getComment());
-                    }
+                    putStep(command, kept, Action.ACTION_RULE_CHANGED, request.getAuthor(), request.getComment());
                 }
                 if (state.canaryRecord() != null) {
                     checkRuleChange(this, state.canaryRecord(), rule, request.hasDraft());
@@ -405,15 +386,10 @@ public final class CanaryChanges {
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<ConfigGrayResponse>> plan(long revision) {
                 EntryState state = activeCanary(name, request);
-                return context.canarySteps()
-                        .isReached()
-                        .thenCompose(withStep -> content(state)
-                                .thenCompose(
-                                        version -> context.pool().submit(() -> planNow(state, version, withStep))));
+                return content(state).thenCompose(version -> context.pool().submit(() -> planNow(state, version)));
             }
 
-            private OptimisticTxnRunner.Plan<ConfigGrayResponse> planNow(
-                    EntryState state, ConfigEntry version, boolean withStep) {
+            private OptimisticTxnRunner.Plan<ConfigGrayResponse> planNow(EntryState state, ConfigEntry version) {
                 harms.add(
                         Harm.LOST_PROTECTION,
                         context.validator().lostProtection(name, ReleaseStep.NARROW_CANARY, null));
@@ -423,11 +399,9 @@ public final class CanaryChanges {
                         name.key(RecordKind.CONFIG),
                         state.record().toBuilder()
                                 .clearGrayVersion()
-                                .setExpires(!state.exists() && context.cleanup().isKnownReached())
+                                .setExpires(!state.exists())
                                 .build());
-                if (withStep) {
-                    putStep(command, version, Action.ACTION_ABORTED, request.getAuthor(), request.getComment());
-                }
+                putStep(command, version, Action.ACTION_ABORTED, request.getAuthor(), request.getComment());
                 command.delete(name.key(RecordKind.CONFIG_GRAY));
                 command.thenRead(name.key(RecordKind.CONFIG));
                 return OptimisticTxnRunner.Plan.of(command);

@@ -46,13 +46,11 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
 
     @Override
     public CompletableFuture<OptimisticTxnRunner.Plan<ConfigDeleteResponse>> plan(long revision) {
-        return context.cleanup()
-                .isReached()
-                .thenApply(expires -> OptimisticTxnRunner.Plan.of(write(RecordCommand.by(caller), expires)));
+        return CompletableFuture.completedFuture(OptimisticTxnRunner.Plan.of(write(RecordCommand.by(caller))));
     }
 
     /** Validates the deletions, and adds them to a command. */
-    RecordCommand write(RecordCommand command, boolean expires) {
+    RecordCommand write(RecordCommand command) {
         for (Item item : items) {
             context.copies().requireWritable(caller, item.name);
             EntryState state = context.view().entry(item.name);
@@ -71,7 +69,7 @@ public final class ConfigDeletionChange implements OptimisticTxnRunner.Change<Co
                             .record(firstKept)
                             .setNewestVersion(number)
                             .setDeleted(true)
-                            .setExpires(expires)
+                            .setExpires(true)
                             .setSecret(EntryState.isSecret(state))
                             .build());
             command.put(

@@ -12,7 +12,6 @@ import dev.store.server.core.regions.RegionNames;
 import dev.store.server.core.regions.RegionView;
 import dev.store.server.service.configuration.request.EntryName;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 
 /**
  * Keeps the groups that are copied from another region read-only. Retention and purges stay possible, because they concern only this
@@ -21,12 +20,9 @@ import java.util.function.BooleanSupplier;
 public final class CopiedGroups {
 
     private final RegionView regions;
-    private final BooleanSupplier possible;
 
-    /** @param possible whether the feature level allows imports; older members do not know their records */
-    public CopiedGroups(RegionView regions, BooleanSupplier possible) {
+    public CopiedGroups(RegionView regions) {
         this.regions = regions;
-        this.possible = possible;
     }
 
     public boolean isCopy(EntryName name) {
@@ -62,8 +58,6 @@ public final class CopiedGroups {
     /** Also makes the transaction fail if an import has changed after the revision that the views had reached. */
     void guard(Caller caller, RecordCommand planned, long revision) {
         requireWritable(caller, planned);
-        if (possible.getAsBoolean()) {
-            planned.whenNonePutAfter(RecordKey.of(RecordKind.REGION_IMPORT), revision);
-        }
+        planned.whenNonePutAfter(RecordKey.of(RecordKind.REGION_IMPORT), revision);
     }
 }

@@ -5,13 +5,10 @@ import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.secret.SecretErrors;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,19 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DraftFormats {
     private final PublishValidator validator;
-    private final FeatureLevelCheck level;
 
-    /** @param level the feature level from which all members keep the text type of a version */
-    public DraftFormats(PublishValidator validator, FeatureLevelCheck level) {
+    public DraftFormats(PublishValidator validator) {
         this.validator = validator;
-        this.level = level;
-    }
-
-    /** Completes once the feature level is known, if one of the drafts needs it. */
-    CompletableFuture<?> awaitFeatureLevel(Stream<ConfigDraft> drafts) {
-        return drafts.anyMatch(draft -> ConfigTypes.isTextType(wanted(draft)))
-                ? level.isReached()
-                : CompletableFuture.completedFuture(true);
     }
 
     /** Applies the draft's wish to keep the format of the current version, which is null if there is none. */
@@ -63,9 +50,8 @@ public final class DraftFormats {
             return;
         }
         if (!isGuess(draft)) {
-            level.require("the format " + ContentParser.typeName(type));
             version.setTextType(type);
-        } else if (level.isKnownReached() && !validator.hasRule(name)) {
+        } else if (!validator.hasRule(name)) {
             version.setGuessedType(type);
             try {
                 ContentParser.check(name, type, draft.getContent());

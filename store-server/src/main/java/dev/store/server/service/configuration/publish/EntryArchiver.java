@@ -75,7 +75,8 @@ final class EntryArchiver {
         RecordCommand command = RecordCommand.by(job);
         for (EntryName name : deleted) {
             stored.head(name)
-                    // Below feature level 11, no deletion expires and nothing may be archived.
+                    // A deletion that an old version has stored does not expire until the retention sweep has marked
+                    // it.
                     .filter(head -> head.archived() != null || head.record().getExpires())
                     .filter(head -> DeletedEntries.needsArchiving(stored, head))
                     .ifPresent(head -> DeletedEntries.archive(command, stored, head, 0));

@@ -108,12 +108,7 @@ public final class Publication implements OptimisticTxnRunner.Change<ConfigPubli
 
     /** Completes when everything is known that {@link #version} and {@link #record} need. */
     CompletableFuture<?> prepare() {
-        return context.validator()
-                .awaitFeatureLevel(order.drafts.stream().map(Item::name))
-                .thenCompose(known -> context.formats()
-                        .awaitFeatureLevel(order.drafts.stream().map(Item::draft)))
-                .thenCompose(known -> BaseStates.read(
-                        context, order.drafts.stream().map(Item::name).toList()))
+        return BaseStates.read(context, order.drafts.stream().map(Item::name).toList())
                 .thenCompose(read -> {
                     bases = read;
                     return secrets.prepare(order.drafts, read);

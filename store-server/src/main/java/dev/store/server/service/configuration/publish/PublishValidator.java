@@ -17,7 +17,6 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigPolicyRecord;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.records.ContentRule;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.core.records.ReleaseStep;
 import dev.store.server.service.configuration.format.ContentParser;
@@ -34,10 +33,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -49,24 +46,14 @@ public final class PublishValidator {
     private final ConfigView view;
     private final Authorizer authorizer;
     private final Map<String, ContentRule> rules;
-    private final FeatureLevelCheck level;
 
     /**
      * @param rules extra validation for groups whose content the server interprets
-     * @param level the feature level that the {@linkplain ContentRule#newFeature new features} of those groups need
      */
-    public PublishValidator(ConfigView view, List<ContentRule> rules, Authorizer authorizer, FeatureLevelCheck level) {
-        this.level = level;
+    public PublishValidator(ConfigView view, List<ContentRule> rules, Authorizer authorizer) {
         this.authorizer = authorizer;
         this.view = view;
         this.rules = rules.stream().collect(Collectors.toUnmodifiableMap(ContentRule::group, rule -> rule));
-    }
-
-    /** Completes once the feature level is known, if a rule may need it for one of the entries. A new cluster has no level at first. */
-    CompletableFuture<?> awaitFeatureLevel(Stream<EntryName> names) {
-        return names.anyMatch(name -> rules.containsKey(name.group()))
-                ? level.isReached()
-                : CompletableFuture.completedFuture(true);
     }
 
     /** Fails unless the newest version is the expected one. Null accepts any version. */
@@ -132,7 +119,6 @@ public final class PublishValidator {
         if (rule != null) {
             ContentRule.Draft draft = new ContentRule.Draft(name.name(), ConfigTypes.base(type), content);
             rule.check(draft);
-            rule.newFeature(draft).ifPresent(level::require);
         }
         if (own == null && group == null) {
             return Optional.empty();

@@ -37,10 +37,7 @@ final class Purge implements OptimisticTxnRunner.Change<ConfigPurgeResponse> {
 
     @Override
     public CompletableFuture<OptimisticTxnRunner.Plan<ConfigPurgeResponse>> plan(long revision) {
-        return context.cleanup().isReached().thenCompose(reached -> {
-            context.cleanup().require("the purge of entries");
-            return context.records().reads().large(ReadOptions.getDefaultInstance(), this::planFrom);
-        });
+        return context.records().reads().large(ReadOptions.getDefaultInstance(), this::planFrom);
     }
 
     private OptimisticTxnRunner.Plan<ConfigPurgeResponse> planFrom(KeyspaceView view) {

@@ -152,7 +152,7 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
         writeSchemas(unused, view);
         Map<EntryName, ConfigEntry> proposed = publication.versions();
         publication.checkTogether(proposed, unused, view.revision());
-        deletion.write(unused, false);
+        deletion.write(unused);
         deleted.forEach(name -> proposed.put(name, DELETED));
         refuseHarms(references, proposed);
         return proposed;
@@ -162,7 +162,6 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
     public CompletableFuture<Plan<ConfigApplyResponse>> plan(long revision) {
         harms.reset();
         return prepare()
-                .thenCompose(known -> context.cleanup().isReached())
                 .thenCompose(known -> context.expiry().oldestToKeep(published))
                 .thenCompose(young -> read(revision, view -> write(view, revision, young)))
                 // The references are checked last and at a newer revision, which shortens the time in which
@@ -174,7 +173,6 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
 
     /** The writes that the release would make for each schema (true) and each entry (false). It blocks. */
     public Map<Boolean, Map<EntryName, List<TxnOp>>> writes(KeyspaceView view) {
-        var _ = context.cleanup().isReached().join();
         Map<EntryName, Long> young = context.expiry().oldestToKeep(published).join();
         ByteString schema = RecordKey.of(RecordKind.CONFIG_SCHEMA);
         return write(view, view.revision(), young).command.build().getTxn().getThenList().stream()
@@ -192,7 +190,7 @@ public final class Release implements OptimisticTxnRunner.Change<ConfigApplyResp
         RecordCommand command = RecordCommand.by(caller);
         writeSchemas(command, view);
         Map<EntryName, ConfigEntry> changed = publication.write(command, publication.versions(), revision, young);
-        deletion.write(command, context.cleanup().isKnownReached());
+        deletion.write(command);
         deleted.forEach(name -> changed.put(name, DELETED));
         return new Written(command, changed);
     }

@@ -60,11 +60,8 @@ final class SecretDrafts {
                 .map(Publication.Item::name)
                 .toList();
         madePlain = plain;
-        return plain.isEmpty()
-                ? prepareSecret(items, bases)
-                : context.secrets()
-                        .preparePlain(caller, PUBLISH, plain)
-                        .thenCompose(allowed -> prepareSecret(items, bases));
+        context.secrets().authorizePlain(caller, PUBLISH, plain);
+        return prepareSecret(items, bases);
     }
 
     /** Records each entry that a committed publication has made plain as an administrative action. */

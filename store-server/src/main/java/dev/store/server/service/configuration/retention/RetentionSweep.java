@@ -4,7 +4,6 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.raft.Replica;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.v1.Command;
@@ -45,11 +44,9 @@ public final class RetentionSweep {
         this.ages = ages;
     }
 
-    /** Deletes what has expired. It does nothing below feature level 11. */
+    /** Deletes what has expired. */
     public static void run(Replica replica, RecordAge ages) {
-        if (replica.featureLevel() >= FeatureLevel.CLEANUP) {
-            new RetentionSweep(replica, ages).sweepAll();
-        }
+        new RetentionSweep(replica, ages).sweepAll();
     }
 
     private void sweepAll() {

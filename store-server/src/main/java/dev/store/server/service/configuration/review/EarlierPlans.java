@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 
 /** Finds the open change requests that a newer plan of the same principal replaces. A pipeline may run many times before the approval. */
 final class EarlierPlans {
-    /** Below feature level 13, the comment of a plan's request ends with this mark. */
+    /** Version 0.3.0 has stored the requests of a plan with this mark at the end of their comment. */
     private static final Pattern MARKED = Pattern.compile("(?s).*\\[plan \\w+]");
 
     private EarlierPlans() {}

@@ -24,7 +24,6 @@ import dev.store.raft.access.PermissionSet;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.service.configuration.publish.ConfigContext;
 import dev.store.server.service.configuration.publish.ConfigWrites;
 import dev.store.server.service.configuration.publish.OptimisticTxnRunner;
@@ -66,18 +65,13 @@ public final class ReviewService implements BindableService {
             });
 
     private final ReviewContext context;
-    private final FeatureLevelCheck level;
-    private final FeatureLevelCheck plans;
 
-    /** @param level the feature level at which every member knows the rules, and so enforces them */
-    public ReviewService(ConfigContext config, FeatureLevelCheck level) {
+    public ReviewService(ConfigContext config) {
         this.context = new ReviewContext(
                 config,
                 new ConfigWrites(config),
                 new Reviewers(config.authorizer()),
                 new RequestContents(config.secrets()));
-        this.level = level;
-        this.plans = config.plans();
     }
 
     @Override
@@ -86,7 +80,7 @@ public final class ReviewService implements BindableService {
                 .unary(
                         ReviewGrpc.getSetRuleMethod(),
                         onRule(AccessAction.ACCESS_ACTION_MANAGE),
-                        (caller, request) -> create(caller, new RuleChange(context, caller, request, true)))
+                        (caller, request) -> runner().run(caller, new RuleChange(context, caller, request, true)))
                 .unary(
                         ReviewGrpc.getDeleteRuleMethod(),
                         onRule(AccessAction.ACCESS_ACTION_OVERRIDE, AccessAction.ACCESS_ACTION_MANAGE),
@@ -117,24 +111,10 @@ public final class ReviewService implements BindableService {
         return context.config().txnRunner();
     }
 
-    /** Runs a write that creates a rule or a request. */
-    private <T> CompletableFuture<T> create(Caller caller, OptimisticTxnRunner.Change<T> change) {
-        return level.isReached().thenCompose(known -> {
-            level.require("approvals");
-            return runner().run(caller, change);
-        });
-    }
-
     private CompletableFuture<ReviewSubmitResponse> submit(Caller caller, ReviewSubmitRequest request) {
-        Submission submission =
-                new Submission(context, caller, RequestedWrite.of(request.getChange()), request.getReplace());
-        if (!request.getChange().hasApply()) {
-            return create(caller, submission);
-        }
-        return plans.isReached().thenCompose(known -> {
-            plans.require("change requests of the kind apply");
-            return runner().run(caller, submission);
-        });
+        return runner().run(
+                        caller,
+                        new Submission(context, caller, RequestedWrite.of(request.getChange()), request.getReplace()));
     }
 
     private CompletableFuture<ReviewDecisionResponse> approve(Caller caller, ReviewDecisionRequest request) {

@@ -61,17 +61,13 @@ final class RuleChange implements Change<ReviewRuleResponse> {
 
     @Override
     public CompletableFuture<Plan<ReviewRuleResponse>> plan(long revision) {
-        return context.config()
-                .plans()
-                .isReached()
-                .thenCompose(reached -> context.read(caller, revision, view -> {
-                    StoredRules rules = new StoredRules(view, caller.namespace());
-                    return sets ? set(rules, reached) : remove(rules);
-                }));
+        return context.read(caller, revision, view -> {
+            StoredRules rules = new StoredRules(view, caller.namespace());
+            return sets ? set(rules) : remove(rules);
+        });
     }
 
-    /** @param flagKnown whether all members know the flag with which version 0.4.0 follows placeholders */
-    private Plan<ReviewRuleResponse> set(StoredRules rules, boolean flagKnown) {
+    private Plan<ReviewRuleResponse> set(StoredRules rules) {
         List<ReviewRule> all = rules.all();
         Optional<ReviewRule> existing =
                 all.stream().filter(rule -> rule.getGroup().equals(group)).findFirst();
@@ -108,7 +104,7 @@ final class RuleChange implements Change<ReviewRuleResponse> {
                 .put(
                         StoredRules.key(group),
                         ApprovalRuleRecord.newBuilder()
-                                .setWithReferences(extended && flagKnown)
+                                .setWithReferences(extended)
                                 .setWithoutImports(!extended)
                                 .build()));
     }

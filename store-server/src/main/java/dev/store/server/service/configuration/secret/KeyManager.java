@@ -7,7 +7,6 @@ import dev.store.api.files.MasterKeyFile;
 import dev.store.api.v1.ConfigRotateKeyResponse;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CommandResult;
@@ -18,7 +17,6 @@ import dev.store.server.core.peer.ClusterSurvey;
 import dev.store.server.core.peer.v1.HasMasterKeyRequest;
 import dev.store.server.core.peer.v1.HasMasterKeyResponse;
 import dev.store.server.core.peer.v1.KeyringPeerGrpc;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.service.configuration.request.EntryName;
 import io.grpc.stub.StreamObserver;
@@ -46,7 +44,6 @@ public final class KeyManager extends KeyringPeerGrpc.KeyringPeerImplBase {
     private final ServerContext context;
     private final KeyringView view;
     private final MasterKeys masters;
-    private final FeatureLevelCheck level;
 
     /** The last result of {@link #keyring}. Concurrent calls may compute it twice. */
     private volatile Keyring unwrapped;
@@ -60,7 +57,6 @@ public final class KeyManager extends KeyringPeerGrpc.KeyringPeerImplBase {
         this.context = context;
         this.view = view;
         this.masters = new MasterKeys(context.settings().secrets().keyFile());
-        this.level = new FeatureLevelCheck(context.replica(), context.records(), FeatureLevel.PRODUCTION_CONFIG);
         this.unwrapped = Keyring.unwrap(view.stored(), masters.keys());
     }
 
@@ -183,11 +179,8 @@ public final class KeyManager extends KeyringPeerGrpc.KeyringPeerImplBase {
 
     /** The first key in the file as it is now. The view is up to date when the future completes. */
     private CompletableFuture<AesKey> firstMasterKey() {
-        return level.isReached()
-                .thenCompose(reached -> {
-                    level.require("secret entries");
-                    return context.records().fresh(ReadOptions.getDefaultInstance());
-                })
+        return context.records()
+                .fresh(ReadOptions.getDefaultInstance())
                 .thenCompose(revision -> reload())
                 .thenApply(keys -> {
                     if (keys.isEmpty() || masters.failure().isPresent()) {

@@ -10,7 +10,6 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.core.auth.Authorizer;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
@@ -32,11 +31,8 @@ public final class Secrets {
 
     private final KeyManager keys;
     private final Authorizer authorizer;
-    private final FeatureLevelCheck plainAgain;
 
-    /** @param plainAgain the feature level from which all members expect secret versions in a plain entry */
-    public Secrets(KeyManager keys, Authorizer authorizer, FeatureLevelCheck plainAgain) {
-        this.plainAgain = plainAgain;
+    public Secrets(KeyManager keys, Authorizer authorizer) {
         this.keys = keys;
         this.authorizer = authorizer;
     }
@@ -65,13 +61,12 @@ public final class Secrets {
         return keys.awaitDataKey();
     }
 
-    /** Fails unless the caller may make these secret entries plain, and the cluster supports that. */
-    public CompletableFuture<?> preparePlain(Caller caller, String method, List<EntryName> names) {
+    /** Fails unless the caller may make these secret entries plain. */
+    public void authorizePlain(Caller caller, String method, List<EntryName> names) {
         for (EntryName name : names) {
             authorizer.require(caller, method, ConfigPermissions.permission(AccessAction.ACCESS_ACTION_MANAGE, name));
             authorize(caller, method, name);
         }
-        return plainAgain.isReached().thenRun(() -> plainAgain.require("making a secret entry plain"));
     }
 
     /** Encrypts data that belongs to an entry. Fails with {@code NOT_READY} if this member lacks the key. */

@@ -9,7 +9,7 @@ import dev.store.server.service.configuration.request.EntryName;
 import java.util.List;
 
 /**
- * Plans the steps that follow the deletion of an entry, from feature level 11.
+ * Plans the steps that follow the deletion of an entry.
  *
  * <ol>
  *   <li><b>Archiving</b> moves the head record to a kind of its own, which lists, searches and a start do not read. It also takes

@@ -2,7 +2,6 @@ package dev.store.server.service.discovery.regions;
 
 import dev.store.api.Limits;
 import dev.store.api.v1.ServicePolicy;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.regions.FailoverTargets;
 import dev.store.server.core.regions.RegionLimits;
 import dev.store.server.core.regions.RegionNames;
@@ -11,15 +10,14 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 
 /** Validates the failover fields of a service's policy. */
-public record FailoverPolicies(FailoverTargets targets, FeatureLevelCheck level) {
+public record FailoverPolicies(FailoverTargets targets) {
 
     private static final long MAX_RETURN_MS = Duration.ofDays(1).toMillis();
 
-    /** Fails for an invalid policy, and otherwise completes with warnings about it. */
-    public CompletableFuture<List<String>> check(String namespace, String service, ServicePolicy policy) {
+    /** Throws for an invalid policy, and otherwise returns warnings about it. */
+    public List<String> check(String namespace, String service, ServicePolicy policy) {
         InstanceRequests.between("policy.failover", policy.getFailoverCount(), 0, RegionLimits.FAILOVER_TARGETS);
         InstanceRequests.between(
                 "policy.failover_min_healthy", policy.getFailoverMinHealthy(), 0, Limits.SERVICE_INSTANCES);
@@ -41,11 +39,8 @@ public record FailoverPolicies(FailoverTargets targets, FeatureLevelCheck level)
             }
         }
         if (policy.getFailoverCount() == 0 && policy.getStandbyForCount() == 0) {
-            return CompletableFuture.completedFuture(List.of());
+            return List.of();
         }
-        return level.isReached().thenApply(reached -> {
-            level.require("failover");
-            return targets.problems(namespace, service, policy);
-        });
+        return targets.problems(namespace, service, policy);
     }
 }

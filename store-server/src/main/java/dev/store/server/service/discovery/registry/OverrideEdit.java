@@ -33,17 +33,14 @@ final class OverrideEdit {
     private final OverrideTable table;
     private final OverrideTable.Row stored;
     private final OverrideRecord.Builder next;
-    private final boolean supported;
     private @Nullable Consumer<RecordCommand> move;
 
-    /** @param supported whether all members know the record; if not, the edit has no effect */
-    OverrideEdit(Caller caller, InstanceKey key, OverrideTable table, boolean supported) {
+    OverrideEdit(Caller caller, InstanceKey key, OverrideTable table) {
         this.caller = caller;
         this.key = key;
         this.table = table;
         this.stored = table.get(caller.namespace(), key);
         this.next = stored.value().toBuilder();
-        this.supported = supported;
     }
 
     /** Takes over the settings of the same process under an earlier name. */
@@ -136,14 +133,12 @@ final class OverrideEdit {
         if (!isEmpty()) {
             record.setOverride(next.getSettings());
         }
-        if (supported) {
-            command.whenModifiedAt(key.overrideRecord(), stored.revision());
-            if (move != null) {
-                move.accept(command);
-            }
-            if (isChanged()) {
-                write(command);
-            }
+        command.whenModifiedAt(key.overrideRecord(), stored.revision());
+        if (move != null) {
+            move.accept(command);
+        }
+        if (isChanged()) {
+            write(command);
         }
         return command.put(key.instanceRecord(), record.build());
     }
@@ -153,9 +148,7 @@ final class OverrideEdit {
      * Consul's maintenance mode and Eureka's override end in the same way on the real servers.
      */
     RecordCommand remove(RecordCommand command) {
-        if (!supported) {
-            return command;
-        }
+
         ByteString client = client();
         if (!client.isEmpty() && client.equals(next.getDrainedBy())) {
             drain(false, Instance.getDefaultInstance());
@@ -185,8 +178,7 @@ final class OverrideEdit {
     }
 
     private boolean isEmpty() {
-        return !supported
-                || (!next.getSettings().getDraining() && next.getSettings().getWeight() == 0);
+        return !next.getSettings().getDraining() && next.getSettings().getWeight() == 0;
     }
 
     private ByteString client() {

@@ -14,7 +14,6 @@ import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
-import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CheckRecord;
@@ -22,7 +21,6 @@ import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.RenewedLease;
 import dev.store.raft.v1.ServiceRecord;
-import dev.store.server.core.records.FeatureLevelCheck;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.OptimisticRetry;
 import dev.store.server.core.records.RecordCommand;
@@ -59,14 +57,12 @@ public final class ServiceRegistry {
     private final Replica replica;
     private final Records records;
     private final ServiceView view;
-    private final FeatureLevelCheck overrideLevel;
     private final CheckOutputThrottle outputs = new CheckOutputThrottle(System::nanoTime);
 
     public ServiceRegistry(Replica replica, Records records, ServiceView view) {
         this.replica = replica;
         this.records = records;
         this.view = view;
-        this.overrideLevel = new FeatureLevelCheck(replica, records, FeatureLevel.APPLICATIONS);
     }
 
     /**
@@ -86,9 +82,7 @@ public final class ServiceRegistry {
 
     /** Registers an instance, replacing any with the same key, and completes with the revision. */
     public CompletableFuture<Long> register(Caller caller, RegisterRequest request) {
-        return request.getOverrideDraining()
-                ? overrideLevel.isReached().thenCompose(known -> register(caller, request, 1))
-                : register(caller, request, 1);
+        return register(caller, request, 1);
     }
 
     /**
@@ -149,11 +143,7 @@ public final class ServiceRegistry {
     }
 
     private OverrideEdit override(Caller caller, InstanceKey key) {
-        return new OverrideEdit(caller, key, view.overrides(), supportsOverrides());
-    }
-
-    private boolean supportsOverrides() {
-        return replica.featureLevel() >= FeatureLevel.APPLICATIONS;
+        return new OverrideEdit(caller, key, view.overrides());
     }
 
     /**
@@ -225,12 +215,7 @@ public final class ServiceRegistry {
         if (change.getResetWeight() && (change.hasWeight() || !byOperator)) {
             throw InstanceRequests.invalid("reset_weight", "true", "neither weight nor ref.registration with it");
         }
-        return byOperator && (change.getDraining() || change.hasWeight())
-                ? overrideLevel.isReached().thenCompose(known -> updateNow(caller, key, change))
-                : updateNow(caller, key, change);
-    }
 
-    private CompletableFuture<Updated> updateNow(Caller caller, InstanceKey key, UpdateInstanceRequest change) {
         AtomicBoolean stillDraining = new AtomicBoolean();
         return attempt(caller, key, live -> {
                     requireRegistration(live, change.getRef().getRegistration());

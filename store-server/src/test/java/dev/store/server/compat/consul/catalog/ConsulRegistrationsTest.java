@@ -2,18 +2,15 @@ package dev.store.server.compat.consul.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.linecorp.armeria.common.HttpData;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
-import dev.store.api.v1.Port;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.ReportedCheck;
 import dev.store.api.v1.ResolveRequest;
 import dev.store.server.compat.consul.ConsulClient;
 import dev.store.server.compat.consul.ConsulClient.Response;
-import dev.store.server.compat.consul.model.CheckTranslator;
 import dev.store.server.compat.consul.model.ServiceDefinitionTranslator;
 import dev.store.server.compat.consul.protocol.ConsulJson;
 import dev.store.server.testing.OneNode;
@@ -232,27 +229,6 @@ class ConsulRegistrationsTest extends OneNode {
                     assertThat(instance.getChecks(0).getReported().getTtlMs()).isEqualTo(3_600_000);
                     assertThat(instance.getChecks(0).getDeregisterAfterMs()).isEqualTo(60_000);
                 });
-    }
-
-    @Test
-    void duringARollingUpgradeARegistrationUsesOnlyWhatOlderMembersKnow() {
-        JsonNode service = ConsulJson.read(HttpData.ofUtf8("""
-                {"Name":"w","Port":80,"Weights":{"Passing":500},"Checks":[{"TTL":"5s"},
-                {"TTL":"9s","DeregisterCriticalServiceAfter":"2m"},{"TCP":"localhost:81","Interval":"1s"}]}"""));
-        Instance definition = ServiceDefinitionTranslator.ofAgent(service, "10.0.0.1");
-        InstanceEdit edit = InstanceEdit.replacing(definition, List.of());
-        CheckTranslator.ofService(service, definition).forEach(edit::putCheck);
-
-        Instance old = edit.request("", false).getInstance();
-
-        assertThat(List.of(old.getTtlMs(), old.getDeregisterAfterMs())).containsExactly(9_000L, 120_000L);
-        assertThat(old.getWeight()).isEqualTo(10_000);
-        assertThat(old.getPortsList()).extracting(Port::getNumber).containsExactly(80, 81);
-        assertThat(old.getChecks(2).getTcp().getPort())
-                .isEqualTo(old.getPorts(1).getName());
-        assertThat(old.getChecksList())
-                .allMatch(check ->
-                        check.getReported().getTtlMs() + check.getDeregisterAfterMs() + check.getPortNumber() == 0);
     }
 
     @Test

@@ -9,11 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.Limits;
 import dev.store.api.client.StoreClient;
-import dev.store.raft.v1.Command;
 import dev.store.server.compat.etcd.EtcdStubs;
 import dev.store.server.compat.etcd.EtcdWatchCall;
-import dev.store.server.compat.etcd.protocol.EtcdTxnTranslator;
-import dev.store.server.compat.etcd.protocol.FeatureLevelBarrier;
 import dev.store.server.compat.etcd.v3.CampaignRequest;
 import dev.store.server.compat.etcd.v3.Event;
 import dev.store.server.compat.etcd.v3.LeaderRequest;
@@ -29,7 +26,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -135,26 +131,6 @@ class LargeValueTest {
                 .isEqualTo(7);
         assertThat(etcd.kv().range(rangeOf("large/", "large0").build()).getCount())
                 .isZero();
-    }
-
-    @Test
-    void aClusterWithAnOlderMemberRefusesOnlyLargeValues() {
-        FeatureLevelBarrier values = new FeatureLevelBarrier(() -> CompletableFuture.completedFuture(false));
-        TxnRequest nested = TxnRequest.newBuilder()
-                .addFailure(op(TxnRequest.newBuilder().addSuccess(op(putOf("k", VALUE)))))
-                .build();
-
-        assertThat(values.await(Command.newBuilder()
-                        .setPut(EtcdTxnTranslator.put(
-                                putOf("k", "v".repeat(Limits.VALUE_BYTES)).build()))
-                        .build()))
-                .isCompleted();
-        assertThat(values.await(Command.newBuilder()
-                                .setTxn(EtcdTxnTranslator.txn(nested))
-                                .build())
-                        .handle((done, failure) -> String.valueOf(failure))
-                        .join())
-                .contains("needs feature level 5");
     }
 
     private static String base64(String text) {

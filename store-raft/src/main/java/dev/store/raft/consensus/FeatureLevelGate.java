@@ -1,0 +1,48 @@
+package dev.store.raft.consensus;
+
+import dev.store.raft.keyspace.FeatureLevel;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+
+/**
+ * Keeps a member unready, and refuses its writes, until it has applied an entry of {@link FeatureLevel#MINIMUM}. The services assume
+ * that level. A leader of this version writes no lower one, so the gate stays closed only under a leader that is too old or holds its level.
+ * Thread-safe.
+ */
+final class FeatureLevelGate {
+    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final IntSupplier level;
+    private final Runnable proposeNoOp;
+    private volatile boolean open;
+
+    /** Used only by the thread that calls {@link #check}. */
+    private long proposedAtNanos = System.nanoTime();
+
+    /** @param proposeNoOp asks the leader for an entry, because a level takes effect only with one */
+    FeatureLevelGate(IntSupplier level, Runnable proposeNoOp) {
+        this.level = level;
+        this.proposeNoOp = proposeNoOp;
+    }
+
+    boolean isOpen() {
+        if (!open && level.getAsInt() >= FeatureLevel.MINIMUM) {
+            open = true;
+        }
+        return open;
+    }
+
+    /** Called periodically while the member keeps up with a leader. An idle cluster of 0.4.0 may not have written its level yet. */
+    void check() {
+        if (!isOpen() && System.nanoTime() - proposedAtNanos >= RETRY_NANOS) {
+            proposedAtNanos = System.nanoTime();
+            proposeNoOp.run();
+        }
+    }
+
+    /** Why the gate is closed. */
+    String problem() {
+        return "feature level: " + level.getAsInt() + " (expected: at least " + FeatureLevel.MINIMUM
+                + "); if this lasts, upgrade all members to 0.4.0 without cluster.max-feature-level first, or stop all members and then upgrade them";
+    }
+}

@@ -1,1 +1,0 @@
-{listeners: [{port: 8080}], host: {name: shop.test, route: {target: {service: web}}}}

@@ -1,1 +1,0 @@
-{tls: {mode: mutual}, authorization: {allow: [{from: web, methods: [GET]}]}}

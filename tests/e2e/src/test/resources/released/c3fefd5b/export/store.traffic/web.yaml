@@ -1,1 +1,0 @@
-subsets: [{name: new, version: '1.2'}]
