@@ -1,5 +1,6 @@
 package dev.store.server;
 
+import dev.store.server.process.Features;
 import dev.store.server.process.NodeProcess;
 import dev.store.server.process.RestoreCommand;
 import dev.store.server.process.ServerArguments;
@@ -9,9 +10,8 @@ import dev.store.server.process.runtime.DnsCache;
 import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.process.runtime.ServerVersion;
 import dev.store.server.process.runtime.StartFailure;
-import dev.store.server.settings.EffectiveSettings;
+import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsException;
-import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsPrinter;
 import dev.store.server.settings.SettingsSources;
 import java.io.PrintStream;
@@ -55,12 +55,13 @@ public final class ServerMain {
         String name = restore ? "store snapshot restore: " : "store server: ";
         try {
             if (restore) {
-                return new RestoreCommand(out, environment).run(arguments.subList(2, arguments.size()));
+                return new RestoreCommand(Features.ALL.catalog(), out, environment)
+                        .run(arguments.subList(2, arguments.size()));
             }
             List<String> rest = arguments.isEmpty() || !arguments.get(0).equals("server")
                     ? arguments
                     : arguments.subList(1, arguments.size());
-            return run(ServerArguments.parse(rest));
+            return run(ServerArguments.parse(Features.ALL.catalog(), rest));
         } catch (SettingsException e) {
             e.problems().forEach(problem -> err.println(name + problem));
             err.println(name + "see --help");
@@ -81,14 +82,14 @@ public final class ServerMain {
                     + ServerVersion.commit());
             return ExitCode.OK;
         }
-        EffectiveSettings effective =
-                SettingsLoader.load(new SettingsSources(command.fileOr(environment), environment, command.flags()));
-        effective.settings().backup().requireSafeUploads();
+        ServerSettings settings =
+                Features.ALL.settings(new SettingsSources(command.fileOr(environment), environment, command.flags()));
+        Features.ALL.checkBeforeStart(settings);
         if (command.action() == Action.PRINT_SETTINGS) {
-            out.print(command.json() ? SettingsPrinter.json(effective) : SettingsPrinter.yaml(effective));
+            out.print(command.json() ? SettingsPrinter.json(settings) : SettingsPrinter.yaml(settings));
             return ExitCode.OK;
         }
-        NodeProcess.start(effective, out);
+        NodeProcess.start(settings, out);
         return ExitCode.OK;
     }
 }

@@ -5,13 +5,11 @@ import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.consensus.DamageHandler;
 import dev.store.raft.consensus.FatalHandler;
-import dev.store.server.core.access.Accounts;
 import dev.store.server.core.admission.LoadMonitor;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.auth.NetworkExposure;
 import dev.store.server.core.auth.ObservedDenials;
 import dev.store.server.core.concurrent.NodeThreads;
-import dev.store.server.core.concurrent.RetentionClock;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.grpc.NodeStatusReporter;
 import dev.store.server.core.grpc.ReadinessInterceptor;
@@ -28,6 +26,7 @@ import dev.store.server.core.memory.MemoryUse;
 import dev.store.server.core.metrics.MetricsEndpoint;
 import dev.store.server.core.metrics.MetricsSource;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.Product;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.peer.ClusterGuard;
@@ -45,19 +44,15 @@ import dev.store.server.core.records.RecordFeed;
 import dev.store.server.core.records.Records;
 import dev.store.server.core.records.TrustedClock;
 import dev.store.server.core.snapshot.SnapshotStreams;
+import dev.store.server.core.subscription.Topics;
 import dev.store.server.core.tls.NodeTls;
-import dev.store.server.process.node.BuiltInModules;
 import dev.store.server.process.node.ExposureGuard;
 import dev.store.server.process.node.NodeHttp;
 import dev.store.server.process.node.NodeTracing;
 import dev.store.server.process.node.RatisStarter;
-import dev.store.server.process.node.ReplicaStarter;
-import dev.store.server.process.node.WarmUp;
 import dev.store.server.process.runtime.ExitCode;
-import dev.store.server.process.runtime.ServerVersion;
 import dev.store.server.process.runtime.StartFailure;
-import dev.store.server.service.maintenance.compaction.AutoCompaction;
-import dev.store.server.settings.Endpoint;
+import dev.store.server.service.subscription.SubscriptionModule;
 import dev.store.server.settings.ServerSettings;
 import io.grpc.Channel;
 import io.grpc.Server;
@@ -65,7 +60,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -93,20 +87,23 @@ public final class StoreServer implements AutoCloseable {
     private final ServerContext context;
     private final GrpcPort grpc;
 
+    /** The replica, and the feed of its changes to the views. */
+    private record State(Replica replica, RecordFeed feed) {}
+
     private StoreServer(
+            NodeStatusReporter.Build build,
             ServerSettings settings,
             NodeThreads threads,
             GrpcMembers members,
-            Replica replica,
-            RecordFeed feed,
+            State state,
             List<ServerModule> modules,
             ExposureGuard exposureGuard)
             throws IOException {
         this.settings = settings;
         this.threads = threads;
         this.members = members;
-        this.replica = replica;
-        this.feed = feed;
+        this.replica = state.replica();
+        this.feed = state.feed();
         this.modules = modules;
         reads = new ReadPool(settings.limits().readThreads(), settings.limits().readQueue());
         Authorizer authorizer = Authorizer.of(replica, exposureGuard.exposure());
@@ -126,13 +123,14 @@ public final class StoreServer implements AutoCloseable {
         grpc.addInternal(new PeerCallbackService(members.guard()))
                 .checkMembers(new PeerCallbackAuthenticator(
                         () -> needsPeerCallback(authorizer) && !exposureGuard.looksOpen(), this::member));
-        context = context(authorizer, statusReporter());
+        context = context(authorizer, statusReporter(build));
         HttpPort routes = new HttpPort(grpc, () -> replica.info().ready(), tls).allowHosts(AllowedHosts.of(settings));
         routes.add(metrics(context, tls));
-        tracing = new NodeTracing(settings);
+        tracing = new NodeTracing(settings, build.version());
         tracing.install(grpc, routes, replica);
+        Ports ports = new Ports(grpc, routes, new Topics());
         for (ServerModule module : modules) {
-            module.open(context, new Ports(grpc, routes));
+            module.open(context, ports);
         }
         MemberService memberService = new MemberService(replica.localCalls(), context.statusReporter()::complete);
         grpc.addInternal(memberService);
@@ -190,8 +188,7 @@ public final class StoreServer implements AutoCloseable {
     }
 
     private void startJobs(LoadMonitor load) {
-        AutoCompaction compaction =
-                new AutoCompaction(replica, settings.history(), context.clock(), retentionClock()::millis);
+
         LeaderLossDetector leaderLoss = new LeaderLossDetector(
                 () -> replica.info().leader() != null,
                 replica::isLeftBehind,
@@ -208,43 +205,43 @@ public final class StoreServer implements AutoCloseable {
         threads.every(Duration.ofSeconds(1), "ages", context.clock()::observe);
         threads.every(
                 Duration.ofMinutes(1), "save ages", () -> threads.background().execute(context.clock()::save));
-        threads.every(settings.history().checkInterval(), "compaction", compaction::run);
         threads.every(Duration.ofSeconds(10), "connections", this::disconnectRemovedMembers);
         threads.every(Duration.ofSeconds(1), "cut off", leaderLoss);
-    }
-
-    /** Starts a node with the built-in modules. */
-    public static StoreServer start(ServerSettings settings, FatalHandler fatal) throws IOException {
-        return start(settings, fatal, List.of());
     }
 
     /**
      * Starts a node. Returns when the client port is open, which can be before a leader is elected.
      *
      * @param fatal called when the node must shut down
-     * @param more modules to run in addition to the built-in ones
+     * @param more modules to run in addition to those of the product's features
      * @throws IOException if the port cannot be opened
      */
-    public static StoreServer start(ServerSettings settings, FatalHandler fatal, List<ServerModule> more)
-            throws IOException {
+    public static StoreServer start(
+            Product product, ServerSettings settings, FatalHandler fatal, List<ServerModule> more) throws IOException {
         NetworkExposure exposure = NetworkExposure.of(settings);
         exposure.plaintextRefusal().ifPresent(reason -> {
             throw new StartFailure(ExitCode.BAD_SETTINGS, reason);
         });
-        settings.backup().requireSafeUploads();
+        product.checkBeforeStart(settings);
         NodeTls tls = NodeTls.open(
                 settings.tls(), settings.node().name(), settings.access().svidAuthorities());
         NodeThreads threads = new NodeThreads();
-        Map<Boolean, List<ServerModule>> enabled = Stream.concat(
-                        BuiltInModules.of(threads, settings).stream(), more.stream())
-                .collect(Collectors.partitioningBy(module -> module.isEnabled(settings)));
-        enabled.getOrDefault(false, List.of()).forEach(ServerModule::close);
-        List<ServerModule> modules = enabled.getOrDefault(true, List.of());
+        List<ServerModule> modules = Stream.of(
+                        product.modules(settings, threads), List.of(new SubscriptionModule()), more)
+                .<ServerModule>flatMap(List::stream)
+                .toList();
         DamageHandler handler = new DamageHandler(fatal);
         RecordFeed feed = new RecordFeed(
                 modules.stream().flatMap(module -> module.views().stream()).toList(),
                 failure -> handler.fatal("an in-memory view failed", failure));
-        ReplicaStarter starter = new RatisStarter(handler, threads.background(), feed, threads.retentionClock());
+        RatisStarter starter = new RatisStarter(
+                handler,
+                threads,
+                feed,
+                product.build().version(),
+                () -> modules.stream()
+                        .flatMap(module -> module.earlierCluster(settings).stream())
+                        .findFirst());
         String secret = MemberSecret.of(settings.node().data());
         GrpcMembers members = new GrpcMembers(
                 threads.eventLoops(),
@@ -254,12 +251,13 @@ public final class StoreServer implements AutoCloseable {
                 tls);
         Replica replica = null;
         try {
-            replica = starter.start(settings, members);
+            replica = starter.start(settings, members, modules.stream().anyMatch(module -> module.readsLog(settings)));
             MemberSecret.save(settings.node().data(), secret);
             ExposureGuard guard = new ExposureGuard(exposure, replica, fatal);
             replica.holdReadiness(guard::looksOpen);
             threads.every(ExposureGuard.INTERVAL, "exposure", guard);
-            return new StoreServer(settings, threads, members, replica, feed, modules, guard);
+            return new StoreServer(
+                    product.build(), settings, threads, members, new State(replica, feed), modules, guard);
         } catch (IOException | RuntimeException e) {
             if (replica != null) {
                 replica.close();
@@ -282,25 +280,13 @@ public final class StoreServer implements AutoCloseable {
         return http.port();
     }
 
-    /** Returns the warm-up of this node. */
-    public WarmUp warmUp() {
-        Endpoint listen = settings.client().listen();
-        String own = new Endpoint(listen.isWildcard() ? "127.0.0.1" : listen.host(), clientPort()).toString();
-        return new WarmUp(context, own, grpc.calls(), grpc.load()::connectionsWait);
+    /** What the modules of this node share. */
+    public ServerContext context() {
+        return context;
     }
 
-    /** The clock by which unused data expires. Tests advance it. */
-    RetentionClock retentionClock() {
-        return threads.retentionClock();
-    }
-
-    /** The ages of records. */
-    TrustedClock trustedClock() {
-        return context.clock();
-    }
-
-    ReadPool readPool() {
-        return reads;
+    public GrpcPort grpc() {
+        return grpc;
     }
 
     /** The node's replica. */
@@ -373,7 +359,6 @@ public final class StoreServer implements AutoCloseable {
                 settings,
                 replica,
                 authorizer,
-                new Accounts(replica, reading, records),
                 quotas,
                 headers,
                 reading,
@@ -389,8 +374,8 @@ public final class StoreServer implements AutoCloseable {
                 threads,
                 new TrustedClock(
                         settings.node().data().resolve(TrustedClock.FILE),
-                        retentionClock()::nanoTime,
-                        retentionClock()::millis,
+                        threads.retentionClock()::nanoTime,
+                        threads.retentionClock()::millis,
                         this::revisionIfReady));
     }
 
@@ -400,7 +385,7 @@ public final class StoreServer implements AutoCloseable {
     }
 
     /** Starts the memory accounting, and creates the status reporter. */
-    private NodeStatusReporter statusReporter() {
+    private NodeStatusReporter statusReporter(NodeStatusReporter.Build build) {
         MemoryBudget memory = new MemoryBudget(this::memory, grpc.calls());
         feed.setOverallBudget(memory::isFull);
         threads.every(Duration.ofSeconds(1), "memory", () -> {
@@ -409,7 +394,7 @@ public final class StoreServer implements AutoCloseable {
         });
         long startedAt = System.nanoTime();
         return new NodeStatusReporter(
-                new NodeStatusReporter.Build(ServerVersion.current(), ServerVersion.commit()),
+                build,
                 new ResponseHeaders(replica),
                 replica.watchHub(),
                 memory,

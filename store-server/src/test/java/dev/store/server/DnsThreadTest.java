@@ -3,9 +3,8 @@ package dev.store.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.core.module.ServerModule;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestProduct;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -42,10 +41,7 @@ class DnsThreadTest {
         CompletableFuture<Void> compaction = new CompletableFuture<>();
         ServerModule busy = (core, ports) -> core.threads().background().execute(compaction::join);
         try (StoreServer node = StoreServer.start(
-                SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
-                        .settings(),
-                (reason, cause) -> {},
-                List.of(busy))) {
+                TestProduct.PRODUCT, TestProduct.settings(settings), (reason, cause) -> {}, List.of(busy))) {
             try {
                 TestCluster.await(
                         "the node to be ready", () -> node.replica().info().ready());

@@ -24,9 +24,8 @@ import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.RecordChange;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ViewMemory;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestProduct;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
@@ -60,7 +59,8 @@ class LaggingViewsTest {
                 "raft.listen",
                 "127.0.0.1:" + TestCluster.freePort());
         try (StoreServer node = StoreServer.start(
-                SettingsLoader.load(new SettingsSources(null, Map.of(), flags)).settings(),
+                TestProduct.PRODUCT,
+                TestProduct.settings(flags),
                 (reason, cause) -> {},
                 List.of(new BlockingModule()))) {
             TestCluster.await("a leader", () -> node.replica().info().ready());

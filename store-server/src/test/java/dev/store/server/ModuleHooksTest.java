@@ -2,19 +2,13 @@ package dev.store.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.server.core.module.Ports;
-import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
-import dev.store.server.core.records.RecordView;
-import dev.store.server.settings.ServerSettings;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestProduct;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -30,7 +24,7 @@ class ModuleHooksTest {
     };
 
     @Test
-    void leaderRunsTheJobAndSkipsADisabledModule(@TempDir Path directory) throws IOException {
+    void leaderRunsTheJob(@TempDir Path directory) throws IOException {
         try (StoreServer node = start(directory, false)) {
             TestCluster.await("the leader job", () -> leaderRuns.get() > 0);
             assertThat(node.replica().isLeader()).isTrue();
@@ -52,26 +46,6 @@ class ModuleHooksTest {
         flags.put("client.listen", "127.0.0.1:" + TestCluster.freePort());
         flags.put("raft.listen", "127.0.0.1:" + TestCluster.freePort());
         flags.put("cluster.join", Boolean.toString(join));
-        return StoreServer.start(
-                SettingsLoader.load(new SettingsSources(null, Map.of(), flags)).settings(),
-                (reason, cause) -> {},
-                List.of(jobs, new Disabled()));
-    }
-
-    private static final class Disabled implements ServerModule {
-        @Override
-        public boolean isEnabled(ServerSettings settings) {
-            return false;
-        }
-
-        @Override
-        public List<RecordView> views() {
-            throw new AssertionError("a disabled module was asked for its views");
-        }
-
-        @Override
-        public void open(ServerContext context, Ports ports) {
-            throw new AssertionError("a disabled module was opened");
-        }
+        return TestProduct.start(flags, (reason, cause) -> {}, jobs);
     }
 }

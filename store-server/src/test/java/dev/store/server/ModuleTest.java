@@ -10,9 +10,8 @@ import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.MemoryShare;
 import dev.store.api.v1.StatusRequest;
 import dev.store.server.ping.PingModule;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestProduct;
 import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -49,10 +48,7 @@ class ModuleTest {
                 "client.listen", "127.0.0.1:0",
                 "raft.listen", "127.0.0.1:0");
         node = StoreServer.start(
-                SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
-                        .settings(),
-                (reason, cause) -> {},
-                List.of(new PingModule()));
+                TestProduct.PRODUCT, TestProduct.settings(settings), (reason, cause) -> {}, List.of(new PingModule()));
         channel = NettyChannelBuilder.forAddress("127.0.0.1", node.clientPort())
                 .usePlaintext()
                 .build();

@@ -2,13 +2,14 @@ package dev.store.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
+import dev.store.server.process.node.WarmUp;
 import dev.store.server.testing.SeparateJvm;
 import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestProduct;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,15 +42,13 @@ class NativeLibrariesTest {
                     "http.listen", "",
                     "dns.listen", "");
             try (StoreServer server = StoreServer.start(
-                    SettingsLoader.load(new SettingsSources(null, Map.of(), flags))
-                            .settings(),
-                    (reason, cause) -> {})) {
+                    TestProduct.PRODUCT, TestProduct.settings(flags), (reason, cause) -> {}, List.of())) {
                 URI.create("http://127.0.0.1:" + server.clientPort() + "/metrics")
                         .toURL()
                         .openStream()
                         .close();
                 TestCluster.await("the node", () -> server.replica().info().ready());
-                server.warmUp().run(1);
+                new WarmUp(TestProduct.PRODUCT, server).run(1);
                 System.out.println(Files.readString(Path.of("/proc/self/maps")));
             }
             System.exit(0);

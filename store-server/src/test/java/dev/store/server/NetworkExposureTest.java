@@ -14,11 +14,10 @@ import dev.store.server.core.auth.NetworkExposure;
 import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.process.runtime.StartFailure;
 import dev.store.server.settings.ServerSettings;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
+import dev.store.server.testing.TestProduct;
 import io.grpc.Channel;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +48,7 @@ class NetworkExposureTest {
     void aPortWithoutRequiredTlsIsRefusedBeforeAnyDataIsWritten(String port, String address, String tls) {
         ServerSettings refused = settings(tls, Map.of(port, address));
 
-        assertThatThrownBy(() -> StoreServer.start(refused, (_, _) -> {}, List.of()))
+        assertThatThrownBy(() -> StoreServer.start(TestProduct.PRODUCT, refused, (_, _) -> {}, List.of()))
                 .hasMessageContainingAll(port + ": " + address, "tls.mode: require", OPT_OUT)
                 .isInstanceOfSatisfying(
                         StartFailure.class, e -> assertThat(e.exitCode()).isEqualTo(ExitCode.BAD_SETTINGS));
@@ -160,6 +159,6 @@ class NetworkExposureTest {
         if (!tls.equals("off")) {
             flags.putAll(Map.of("tls.certificate", "n1.pem", "tls.key", "n1-key.pem", "tls.authorities", "ca.pem"));
         }
-        return SettingsLoader.load(new SettingsSources(null, Map.of(), flags)).settings();
+        return TestProduct.settings(flags);
     }
 }

@@ -39,12 +39,12 @@ class SearchIsolationTest extends OneNode {
     void eachKindOfWorkHasItsOwnThreads() throws Exception {
         var config = ConfigGrpc.newBlockingStub(node().channel());
 
-        occupy(node().server().readPool().searches());
+        occupy(node().server().context().reads().pool().searches());
         var search = ConfigGrpc.newFutureStub(node().channel())
                 .search(ConfigSearchRequest.newBuilder().setPattern("x").build());
         var _ = config.publish(release(draft("app/name", "shop"), draft("app/title", "${app/name}")));
 
-        occupy(node().server().readPool().work());
+        occupy(node().server().context().reads().pool().work());
         var resolved = config.get(ConfigGetRequest.newBuilder()
                 .setKey(key("app/title"))
                 .setResolve(true)

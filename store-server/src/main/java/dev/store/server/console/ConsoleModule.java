@@ -8,6 +8,7 @@ import dev.store.server.core.http.ApiErrors;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
+import dev.store.server.settings.ConsoleSettings;
 
 /**
  * The server module that serves the JSON API and the web console. It adds no work to a node's start: the routes are
@@ -16,7 +17,7 @@ import dev.store.server.core.module.ServerModule;
 public final class ConsoleModule implements ServerModule {
     @Override
     public void open(ServerContext context, Ports ports) {
-        boolean console = context.settings().console().enabled();
+        boolean console = context.settings().get(ConsoleSettings.class).enabled();
         ports.http().add((routes, store) -> {
             ApiMethods methods = new ApiMethods(ports.grpc().services());
             routes.addBelow(ApiErrors.API_PREFIX, JsonApi.INTERFACE, new JsonApi(store, methods))

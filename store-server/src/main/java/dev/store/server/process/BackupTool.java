@@ -8,6 +8,7 @@ import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.apply.StoredKeyspace;
+import dev.store.server.core.settings.SettingsCatalog;
 import dev.store.server.service.backup.AccessRestore;
 import dev.store.server.service.backup.BackupException;
 import dev.store.server.service.backup.Backups;
@@ -17,9 +18,10 @@ import dev.store.server.service.backup.PositionFile;
 import dev.store.server.service.backup.Progress;
 import dev.store.server.service.backup.Replay;
 import dev.store.server.service.configuration.secret.OfflineSecrets;
+import dev.store.server.settings.BackupSettings;
+import dev.store.server.settings.SecretsSettings;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsException;
-import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,10 +35,10 @@ import java.util.Map;
 import java.util.Properties;
 
 /**
- * The actions of {@link SnapshotTool} for {@code store backup}: {@code list}, {@code verify}, {@code restore} into a data directory, and {@code export}
+ * The offline actions of {@code store backup}: {@code list}, {@code verify}, {@code restore} into a data directory, and {@code export}
  * for a partial restore. The request and the result are properties, in which a list has one item per line.
  */
-final class BackupTool implements Progress {
+public final class BackupTool implements Progress {
 
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(500);
 
@@ -53,9 +55,9 @@ final class BackupTool implements Progress {
 
     private long progressAtNanos = System.nanoTime();
 
-    static void run(Path requestFile, Path scratch, Properties result) {
+    public static void run(SettingsCatalog catalog, Path requestFile, Path scratch, Properties result) {
         try {
-            new BackupTool(requestFile, scratch, result).dispatch();
+            new BackupTool(catalog, requestFile, scratch, result).dispatch();
         } catch (BackupException e) {
             fail(result, e.kind().name(), Failures.describe(e));
         } catch (ReplicaException e) {
@@ -79,15 +81,14 @@ final class BackupTool implements Progress {
         result.setProperty("message", message);
     }
 
-    private BackupTool(Path requestFile, Path scratch, Properties result) throws IOException {
+    private BackupTool(SettingsCatalog catalog, Path requestFile, Path scratch, Properties result) throws IOException {
         try (InputStream in = Files.newInputStream(requestFile)) {
             request.load(in);
         }
-        ServerArguments arguments = ServerArguments.parse(list("settings"));
+        ServerArguments arguments = ServerArguments.parse(catalog, list("settings"));
         Map<String, String> environment = System.getenv();
-        this.settings = SettingsLoader.load(
-                        new SettingsSources(arguments.fileOr(environment), environment, arguments.flags()))
-                .settings();
+        this.settings = ServerSettings.load(
+                catalog, new SettingsSources(arguments.fileOr(environment), environment, arguments.flags()));
         this.scratch = scratch;
         this.hasSettingsFile = arguments.fileOr(environment) != null;
         this.clusterNamed = hasSettingsFile
@@ -115,7 +116,7 @@ final class BackupTool implements Progress {
     }
 
     private Backups backups() {
-        return Backups.open(settings.backup(), request.containsKey("allow-unencrypted"), this);
+        return Backups.open(settings.get(BackupSettings.class), request.containsKey("allow-unencrypted"), this);
     }
 
     private Moment moment() {
@@ -149,7 +150,8 @@ final class BackupTool implements Progress {
         try (Keyspace state = rebuild(replay, scratch);
                 KeyspaceView view = state.view()) {
             checkSecrets(state, true);
-            long rotated = new OfflineSecrets(view, settings.secrets().keyFile()).rotationRevision();
+            long rotated =
+                    new OfflineSecrets(view, settings.get(SecretsSettings.class).keyFile()).rotationRevision();
             if (windows.stream().anyMatch(window -> window.fromRevision() < rotated)) {
                 warn("the secrets before revision " + rotated + " may need an earlier master key; check them with --at "
                         + (rotated - 1));
@@ -161,7 +163,7 @@ final class BackupTool implements Progress {
     private void checkSecrets(Keyspace state, boolean required) throws IOException {
         try (KeyspaceView view = state.view()) {
             OfflineSecrets.Check secrets =
-                    new OfflineSecrets(view, settings.secrets().keyFile()).check();
+                    new OfflineSecrets(view, settings.get(SecretsSettings.class).keyFile()).check();
             result.setProperty("secrets", Long.toString(secrets.decrypted()));
             secrets.problem().ifPresent(problem -> add(required ? "incomplete" : "warnings", problem));
         }
@@ -196,7 +198,9 @@ final class BackupTool implements Progress {
             carried.changes().forEach(change -> add("access-changes", change));
             checkSecrets(
                     state,
-                    drill || hasSettingsFile || settings.secrets().keyFile().isPresent());
+                    drill
+                            || hasSettingsFile
+                            || settings.get(SecretsSettings.class).keyFile().isPresent());
             RestoredCluster.beginAbove(data, replay.highestRevision());
             PositionFile.restored(data, result.getProperty("history"), drill);
             directory.install(state, settings.node().name(), settings.cluster().id(), Clock.systemUTC());
@@ -216,7 +220,7 @@ final class BackupTool implements Progress {
                 KeyspaceView view = state.view()) {
             NamespaceExport export = new NamespaceExport(
                     view, Scope.user(request.getProperty("namespace", "")).namespace(), scratch);
-            export.write(request, settings.secrets().keyFile(), this::warn);
+            export.write(request, settings.get(SecretsSettings.class).keyFile(), this::warn);
         }
     }
 

@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** Checks that the data directory is writable before anything is opened in it. */
-final class DataDirectoryCheck {
+public final class DataDirectoryCheck {
     /** The space for one log segment and one write buffer of the database. */
     static final long MIN_FREE_BYTES = 128L << 20;
 
@@ -25,7 +25,7 @@ final class DataDirectoryCheck {
      *
      * @throws StartFailure if that fails
      */
-    static void check(Path directory) {
+    public static void check(Path directory) {
         try {
             PrivateDirectory.prepare(directory);
         } catch (FileAlreadyExistsException e) {

@@ -10,9 +10,9 @@ import dev.store.server.process.runtime.LogSetup;
 import dev.store.server.process.runtime.ProcessLog;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsException;
-import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
@@ -46,8 +46,7 @@ public final class EmbeddedNode {
      */
     public EmbeddedNode(Map<String, String> flags) {
         try {
-            settings = SettingsLoader.load(new SettingsSources(null, Map.of(), flags))
-                    .settings();
+            settings = Features.ALL.settings(new SettingsSources(null, Map.of(), flags));
         } catch (SettingsException e) {
             // The loader names the settings as flags of the command line.
             throw new IllegalArgumentException(
@@ -63,7 +62,7 @@ public final class EmbeddedNode {
         if (server == null) {
             failure = null;
             Run run = new Run();
-            run.started = StoreServer.start(settings, run);
+            run.started = StoreServer.start(Features.ALL, settings, run, List.of());
             server = run.started;
         }
     }

@@ -17,11 +17,11 @@ import dev.store.raft.keyspace.znode.ZnodeKeys;
 import dev.store.raft.keyspace.znode.ZnodePaths;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;
-import dev.store.server.compat.zookeeper.ZnodeMessages;
 import dev.store.server.service.configuration.publish.StoredRules;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.secret.OfflineSecrets;
 import dev.store.server.service.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.service.imports.ImportableZnodes;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -127,7 +127,7 @@ record NamespaceExport(KeyspaceView view, String namespace, Path directory) {
                         && !ZnodePaths.isWithin(path, ZnodePaths.SYSTEM)) {
                     Znode node = Znode.of(rows.keyRecord(), null)
                             .withChildren(row(ZnodeKeys.children(path)).orElse(null));
-                    ZnodeMessages.importable(path, node).writeDelimitedTo(out);
+                    ImportableZnodes.of(path, node).writeDelimitedTo(out);
                 }
             }
         }

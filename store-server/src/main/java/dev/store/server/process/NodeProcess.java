@@ -7,6 +7,7 @@ import dev.store.raft.consensus.datadir.DamagedFiles;
 import dev.store.server.StoreServer;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.tls.TlsException;
+import dev.store.server.process.node.WarmUp;
 import dev.store.server.process.runtime.DeserializationFilter;
 import dev.store.server.process.runtime.DirectMemoryWatchdog;
 import dev.store.server.process.runtime.ExitCode;
@@ -14,8 +15,7 @@ import dev.store.server.process.runtime.ProcessLog;
 import dev.store.server.process.runtime.ServerVersion;
 import dev.store.server.process.runtime.StartFailure;
 import dev.store.server.process.runtime.YoungGeneration;
-import dev.store.server.settings.Adapter;
-import dev.store.server.settings.EffectiveSettings;
+import dev.store.server.settings.OptionalPort;
 import dev.store.server.settings.RedactedSettings;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsPrinter;
@@ -43,10 +43,10 @@ public final class NodeProcess implements FatalHandler {
     /** Guarded by this. */
     private @Nullable Thread warmUp;
 
-    private NodeProcess(EffectiveSettings effective) {
-        this.settings = effective.settings();
+    private NodeProcess(ServerSettings settings) {
+        this.settings = settings;
         this.settingsReport =
-                (context, ports) -> context.statusReporter().reportSettings(RedactedSettings.of(effective));
+                (context, ports) -> context.statusReporter().reportSettings(RedactedSettings.of(settings));
         this.timeout = settings.node().shutdownTimeout();
     }
 
@@ -55,8 +55,7 @@ public final class NodeProcess implements FatalHandler {
      *
      * @throws StartFailure if it cannot start
      */
-    public static void start(EffectiveSettings effective, PrintStream out) {
-        ServerSettings settings = effective.settings();
+    public static void start(ServerSettings settings, PrintStream out) {
         ProcessLog.open(settings.log().level(), NodeProcess::outOfMemory);
         DeserializationFilter.install();
         Thread.setDefaultUncaughtExceptionHandler(NodeProcess::uncaught);
@@ -73,17 +72,15 @@ public final class NodeProcess implements FatalHandler {
                 ServerVersion.commit(),
                 Runtime.version(),
                 pid,
-                SettingsPrinter.settings(effective));
+                SettingsPrinter.settings(settings));
         PortCheck.check("client.listen", settings.client().listen());
         PortCheck.check("raft.listen", settings.raft().listen());
-        if (settings.http().chosen()) {
-            settings.http().listen().ifPresent(listen -> PortCheck.check("http.listen", listen));
-        }
-        if (settings.dns().chosen() && settings.adapters().isEnabled(Adapter.DNS)) {
-            settings.dns().listen().ifPresent(listen -> PortCheck.checkWithUdp("dns.listen", listen));
-        }
-        if (settings.zookeeper().chosen() && settings.adapters().isEnabled(Adapter.ZOOKEEPER)) {
-            settings.zookeeper().listen().ifPresent(listen -> PortCheck.check("zookeeper.listen", listen));
+        for (OptionalPort port : settings.optionalPorts()) {
+            if (port.chosen()) {
+                port.listen()
+                        .ifPresent(
+                                listen -> PortCheck.check(port.listenSetting().name(), listen, port.hasUdp()));
+            }
         }
         DataDirectoryCheck.check(settings.node().data());
         if (settings.tls().provider() == TlsProvider.BORINGSSL) {
@@ -93,7 +90,7 @@ public final class NodeProcess implements FatalHandler {
                             "io.netty.native.workdir",
                             settings.node().data().resolve("native").toString());
         }
-        NodeProcess process = new NodeProcess(effective);
+        NodeProcess process = new NodeProcess(settings);
         process.open();
         Runtime.getRuntime().addShutdownHook(new Thread(process::stop, "store-stop"));
         long leases = process.leases();
@@ -190,7 +187,7 @@ public final class NodeProcess implements FatalHandler {
         try {
             server = startServer();
             if (settings.node().warmUp()) {
-                warmUp = new NamedThreads("store-warm-up").newThread(server.warmUp());
+                warmUp = new NamedThreads("store-warm-up").newThread(new WarmUp(Features.ALL, server));
                 warmUp.start();
             }
         } catch (TlsException e) {
@@ -212,12 +209,12 @@ public final class NodeProcess implements FatalHandler {
     /** A start that fails on damaged files leaves a report, with which the next start repairs the member. */
     private StoreServer startServer() throws IOException {
         try {
-            return StoreServer.start(settings, this, List.of(settingsReport));
+            return StoreServer.start(Features.ALL, settings, this, List.of(settingsReport));
         } catch (StartFailure e) {
             if (!new DamagedFiles(settings.node().data()).hasReport()) {
                 throw e;
             }
-            return StoreServer.start(settings, this, List.of(settingsReport));
+            return StoreServer.start(Features.ALL, settings, this, List.of(settingsReport));
         }
     }
 

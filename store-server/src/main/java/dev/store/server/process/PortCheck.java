@@ -49,9 +49,12 @@ final class PortCheck {
         }
     }
 
-    /** Checks an address for both TCP and UDP. */
-    static void checkWithUdp(String key, Endpoint endpoint) {
+    /** Checks an address for TCP, and if needed for UDP. */
+    static void check(String key, Endpoint endpoint, boolean udp) {
         check(key, endpoint);
+        if (!udp) {
+            return;
+        }
         try {
             new DatagramSocket(new InetSocketAddress(endpoint.host(), endpoint.port())).close();
         } catch (IOException e) {

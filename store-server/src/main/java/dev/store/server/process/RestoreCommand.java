@@ -5,12 +5,13 @@ import dev.store.raft.consensus.datadir.PrivateDirectory;
 import dev.store.raft.consensus.snapshot.RestoredCluster;
 import dev.store.raft.consensus.snapshot.SnapshotRestore;
 import dev.store.raft.consensus.snapshot.SnapshotRestore.Restored;
+import dev.store.server.core.settings.SettingsCatalog;
 import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.process.runtime.StartFailure;
 import dev.store.server.service.configuration.secret.OfflineSecrets;
+import dev.store.server.settings.SecretsSettings;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsException;
-import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -52,10 +53,12 @@ public final class RestoreCommand {
 
     static final String OLD_ACCESS = "--access-at=snapshot";
 
+    private final SettingsCatalog catalog;
     private final PrintStream out;
     private final Map<String, String> environment;
 
-    public RestoreCommand(PrintStream out, Map<String, String> environment) {
+    public RestoreCommand(SettingsCatalog catalog, PrintStream out, Map<String, String> environment) {
+        this.catalog = catalog;
         this.out = out;
         this.environment = environment;
     }
@@ -72,10 +75,9 @@ public final class RestoreCommand {
         Path file = Path.of(flags.remove(0));
         long aboveRevision = takeAboveRevision(flags);
         boolean oldAccess = takeOldAccess(flags);
-        ServerArguments command = ServerArguments.parse(flags);
-        ServerSettings settings = SettingsLoader.load(
-                        new SettingsSources(command.fileOr(environment), environment, command.flags()))
-                .settings();
+        ServerArguments command = ServerArguments.parse(catalog, flags);
+        ServerSettings settings = ServerSettings.load(
+                catalog, new SettingsSources(command.fileOr(environment), environment, command.flags()));
         if (!settings.cluster().members().isEmpty() || settings.cluster().join()) {
             throw new SettingsException(
                     List.of("cluster.members, cluster.join: set (expected: not set; a restored cluster starts"
@@ -128,7 +130,7 @@ public final class RestoreCommand {
                     + settings.node().name() + " of new cluster "
                     + settings.cluster().id());
             PrivateDirectory.exposure(settings.node().data()).ifPresent(warning -> out.println("warning: " + warning));
-            Optional<Path> keyFile = settings.secrets().keyFile();
+            Optional<Path> keyFile = settings.get(SecretsSettings.class).keyFile();
             Optional<String> locked = SnapshotRestore.inspect(settings.node().data(), restored, (state, access) -> {
                 describeAccess(
                         RestoredAccess.mode(access, settings), settings.node().data());

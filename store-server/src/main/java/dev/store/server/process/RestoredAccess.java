@@ -12,6 +12,7 @@ import dev.store.server.service.backup.AccessRestore;
 import dev.store.server.service.backup.BackupException;
 import dev.store.server.service.backup.Backups;
 import dev.store.server.service.backup.Failures;
+import dev.store.server.settings.BackupSettings;
 import dev.store.server.settings.ClusterSettings;
 import dev.store.server.settings.ServerSettings;
 import java.io.IOException;
@@ -35,7 +36,7 @@ final class RestoredAccess {
 
     /** Fails if the node's continuous backup has changes of access control that a snapshot file lacks, or cannot be checked for them. */
     static void requireCurrent(Restored restored, ServerSettings settings) {
-        if (!settings.backup().isEnabled()) {
+        if (!settings.get(BackupSettings.class).isEnabled()) {
             return;
         }
         Predicate<String> clusters = name -> name.equals(settings.cluster().name())
@@ -43,7 +44,7 @@ final class RestoredAccess {
         Path data = settings.node().data();
         List<String> missing;
         try {
-            Backups backups = Backups.open(settings.backup(), false, warning -> {});
+            Backups backups = Backups.open(settings.get(BackupSettings.class), false, warning -> {});
             missing = SnapshotRestore.inspect(
                     data,
                     restored,

@@ -1,7 +1,7 @@
 package dev.store.server.process;
 
+import dev.store.server.core.settings.SettingsCatalog;
 import dev.store.server.settings.SettingsException;
-import dev.store.server.settings.SettingsReference;
 import dev.store.server.settings.SettingsSources;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ public record ServerArguments(Action action, @Nullable Path file, boolean json, 
      *
      * @throws SettingsException with all invalid arguments
      */
-    public static ServerArguments parse(List<String> arguments) {
+    public static ServerArguments parse(SettingsCatalog catalog, List<String> arguments) {
         List<String> problems = new ArrayList<>();
         Action action = Action.START;
         Path file = null;
@@ -53,7 +53,7 @@ public record ServerArguments(Action action, @Nullable Path file, boolean json, 
                         continue;
                     }
                     String name = words.name.substring(2);
-                    String value = words.value(SettingsReference.isSwitch(name));
+                    String value = words.value(catalog.isSwitch(name));
                     if (flags.put(name, value) != null) {
                         problems.add("--" + name + ": set twice");
                     }

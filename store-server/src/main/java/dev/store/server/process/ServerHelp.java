@@ -31,7 +31,8 @@ public final class ServerHelp {
 
     public static String text() {
         StringBuilder text = new StringBuilder(HEAD);
-        SettingsReference.flags().forEach(line -> text.append(line).append('\n'));
+        SettingsReference.flags(Features.ALL.catalog())
+                .forEach(line -> text.append(line).append('\n'));
         text.append("\nExit codes:\n");
         for (ExitCode code : ExitCode.values()) {
             text.append(String.format("  %-3d %s%n", code.code(), code.meaning()));

@@ -35,7 +35,7 @@ final class SnapshotTool {
         Properties result = new Properties();
         try {
             if (arguments[0].equals("backup")) {
-                BackupTool.run(Path.of(arguments[1]), scratch, result);
+                BackupTool.run(Features.ALL.catalog(), Path.of(arguments[1]), scratch, result);
             } else {
                 SnapshotFile file = run(arguments[0], Path.of(arguments[1]), scratch, result);
                 result.setProperty("revision", Long.toString(file.revision()));

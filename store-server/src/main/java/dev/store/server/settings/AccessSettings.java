@@ -32,7 +32,7 @@ public record AccessSettings(
         String jwtUser,
         List<IdentityProvider> providers,
         Optional<RootPassword> rootPassword) {
-    static final SettingsSection SECTION = new SettingsSection("access");
+    static final SettingsSection SECTION = new SettingsSection("access", AccessSettings::new);
     private static final SettingType<String> TEXT =
             SettingType.text("\\P{Cntrl}{0,1000}", "at most 1000 characters on one line");
     private static final Setting<Optional<Path>> PROVIDERS = SECTION.setting(

@@ -16,7 +16,7 @@ import java.util.Optional;
  * @param files the number of files to keep, including the current one
  */
 public record AuditSettings(Optional<Path> file, boolean changes, long maxSizeBytes, int files) {
-    static final SettingsSection SECTION = new SettingsSection("audit");
+    public static final SettingsSection SECTION = new SettingsSection("audit", AuditSettings::new);
     private static final Setting<Optional<Path>> FILE = SECTION.setting(
             "file",
             SettingType.optional(SettingType.DIRECTORY),

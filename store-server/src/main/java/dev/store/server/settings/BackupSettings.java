@@ -54,7 +54,7 @@ public record BackupSettings(
         }
     }
 
-    static final SettingsSection SECTION = new SettingsSection("backup");
+    public static final SettingsSection SECTION = new SettingsSection("backup", BackupSettings::new).withSharedPrefix();
 
     /** Each interval adds an object, and the leader lists them all. */
     private static final int MAX_INTERVALS = 200_000;
@@ -147,7 +147,10 @@ public record BackupSettings(
                 values.get(INSECURE_UNENCRYPTED));
         if (isBucket()) {
             checkBucket(values);
+        } else if (isEnabled()) {
+            NodeSettings.checkOutsideData(values, TARGET, Path.of(target), "directory");
         }
+        keyFile.ifPresent(file -> NodeSettings.checkOutsideData(values, KEY_FILE, file, "file"));
         long leastMillis = retention.plus(snapshotInterval).toMillis() / MAX_INTERVALS;
         values.check(
                 interval.toMillis() >= leastMillis,

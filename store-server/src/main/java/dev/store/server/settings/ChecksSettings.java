@@ -13,7 +13,7 @@ import java.util.List;
  * @param allowed the addresses that it may connect to
  */
 public record ChecksSettings(boolean enabled, List<AddressRange> allowed) {
-    static final SettingsSection SECTION = new SettingsSection("checks");
+    public static final SettingsSection SECTION = new SettingsSection("checks", ChecksSettings::new);
     private static final Setting<Boolean> ENABLED = SECTION.setting(
             "enabled",
             SettingType.SWITCH,

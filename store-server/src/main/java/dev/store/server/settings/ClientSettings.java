@@ -31,7 +31,7 @@ public record ClientSettings(
     private static final long DEFAULT_HEAP_BYTES = 512L << 20;
     private static final int HEAP_BYTES_PER_CONNECTION = 40 << 10;
 
-    static final SettingsSection SECTION = new SettingsSection("client");
+    static final SettingsSection SECTION = new SettingsSection("client", ClientSettings::new);
     static final Setting<Endpoint> LISTEN = SECTION.setting(
             "listen", Endpoint.TYPE, "127.0.0.1:7400", "Address that the client port listens on, for gRPC and HTTP.");
     static final Setting<Optional<Endpoint>> ADVERTISE = SECTION.setting(

@@ -43,7 +43,7 @@ public record ClusterSettings(
 
     public static final String REGION_RANGE = "1 to 63 characters of a-z, 0-9, '-' and '_'";
 
-    static final SettingsSection SECTION = new SettingsSection("cluster");
+    static final SettingsSection SECTION = new SettingsSection("cluster", ClusterSettings::new);
     private static final Setting<String> NAME = SECTION.setting(
             "name", SettingType.NAME, "store", "Name of the cluster. Use the same value on all members.");
     private static final Setting<Optional<UUID>> ID = SECTION.setting(
@@ -89,7 +89,7 @@ public record ClusterSettings(
             "Holds the cluster at this feature level, so that an upgrade can be rolled back. Version 0.4.0 has level 14."
                     + " Use the same value on all members. Empty: the level rises when the last member is upgraded.");
 
-    static final Setting<Optional<String>> REGION = SECTION.setting(
+    public static final Setting<Optional<String>> REGION = SECTION.setting(
             "region",
             SettingType.optional(SettingType.text(REGION_PATTERN, REGION_RANGE)),
             "",

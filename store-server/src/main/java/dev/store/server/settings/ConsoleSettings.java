@@ -11,7 +11,7 @@ import dev.store.server.core.settings.SettingsSection;
  * @param enabled whether the node serves the console
  */
 public record ConsoleSettings(boolean enabled) {
-    static final SettingsSection SECTION = new SettingsSection("console");
+    public static final SettingsSection SECTION = new SettingsSection("console", ConsoleSettings::new);
     private static final Setting<Boolean> ENABLED = SECTION.setting(
             "enabled",
             SettingType.SWITCH,

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param datacenter the name of the datacenter, if the operator chose one
  */
 public record ConsulSettings(Optional<String> datacenter) {
-    static final SettingsSection SECTION = new SettingsSection("consul");
+    public static final SettingsSection SECTION = new SettingsSection("consul", ConsulSettings::new);
     private static final Setting<Optional<String>> DATACENTER = SECTION.setting(
             "datacenter",
             SettingType.optional(SettingType.text(ClusterSettings.REGION_PATTERN, ClusterSettings.REGION_RANGE)),

@@ -6,10 +6,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Computes the default address of the HTTP, DNS and ZooKeeper ports: on loopback, at a fixed offset from the client port, unless a
+ * Computes the default address of an {@link OptionalPort}: on loopback, at a fixed offset from the client port, unless a
  * member of the cluster needs that port.
  */
-final class DefaultPort {
+public final class DefaultPort {
     private DefaultPort() {}
 
     /**
@@ -17,7 +17,7 @@ final class DefaultPort {
      *
      * @param offset the offset from the client port; each node of a local cluster has ten ports
      */
-    static Optional<Endpoint> above(SettingValues values, int offset) {
+    public static Optional<Endpoint> above(SettingValues values, int offset) {
         int clients = values.get(ClientSettings.LISTEN).port();
         int port = clients + offset;
         // Leave the ports free that other members on this machine may open later.

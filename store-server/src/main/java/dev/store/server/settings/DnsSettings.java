@@ -14,10 +14,10 @@ import java.util.Optional;
  * @param chosen whether the address was set explicitly, in which case the node does not start without the port
  * @param ttl how long resolvers may cache a response
  */
-public record DnsSettings(Optional<Endpoint> listen, boolean chosen, Duration ttl) {
+public record DnsSettings(Optional<Endpoint> listen, boolean chosen, Duration ttl) implements OptionalPort {
     private static final int AFTER_CLIENTS = 3;
 
-    static final SettingsSection SECTION = new SettingsSection("dns");
+    public static final SettingsSection SECTION = new SettingsSection("dns", DnsSettings::new);
     static final Setting<Optional<Endpoint>> LISTEN = SECTION.setting(
             "listen",
             SettingType.optional(Endpoint.TYPE),
@@ -37,5 +37,15 @@ public record DnsSettings(Optional<Endpoint> listen, boolean chosen, Duration tt
                 values.getUnlessSet(LISTEN, () -> DefaultPort.above(values, AFTER_CLIENTS)),
                 values.isSet(LISTEN),
                 values.get(TTL));
+    }
+
+    @Override
+    public Setting<?> listenSetting() {
+        return LISTEN;
+    }
+
+    @Override
+    public boolean hasUdp() {
+        return true;
     }
 }

@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param checkInterval how often the leader checks these limits
  */
 public record HistorySettings(Duration keepTime, long keepRevisions, Duration checkInterval) {
-    static final SettingsSection SECTION = new SettingsSection("history");
+    static final SettingsSection SECTION = new SettingsSection("history", HistorySettings::new);
     private static final Setting<Duration> KEEP_TIME = SECTION.setting(
             "keep-time",
             SettingType.duration("1s", "365d").or("0", "ever"),

@@ -14,10 +14,11 @@ import java.util.Optional;
  * @param chosen whether the address was set explicitly, in which case the node does not start without the port
  * @param allowedHosts further host names under which browsers may reach the node
  */
-public record HttpSettings(Optional<Endpoint> listen, boolean chosen, List<String> allowedHosts) {
+public record HttpSettings(Optional<Endpoint> listen, boolean chosen, List<String> allowedHosts)
+        implements OptionalPort {
     private static final int AFTER_CLIENTS = 2;
 
-    static final SettingsSection SECTION = new SettingsSection("http");
+    static final SettingsSection SECTION = new SettingsSection("http", HttpSettings::new);
     static final Setting<Optional<Endpoint>> LISTEN = SECTION.setting(
             "listen",
             SettingType.optional(Endpoint.TYPE),
@@ -40,6 +41,11 @@ public record HttpSettings(Optional<Endpoint> listen, boolean chosen, List<Strin
                 values.getUnlessSet(LISTEN, () -> DefaultPort.above(values, AFTER_CLIENTS)),
                 values.isSet(LISTEN),
                 values.get(ALLOWED_HOSTS));
+    }
+
+    @Override
+    public Setting<?> listenSetting() {
+        return LISTEN;
     }
 
     private static String hostName(String text) {

@@ -26,7 +26,7 @@ public record LimitsSettings(
         int readQueue,
         Duration leaseExtension) {
 
-    static final SettingsSection SECTION = new SettingsSection("limits");
+    static final SettingsSection SECTION = new SettingsSection("limits", LimitsSettings::new);
     private static final Setting<Long> REQUEST_BYTES = SECTION.setting(
             "request-bytes",
             SettingType.size("64KiB", Limits.REQUEST_BYTES / 1024 + "KiB"),

@@ -11,7 +11,7 @@ import dev.store.server.core.settings.SettingsSection;
  * @param level error, warn, info, debug or trace
  */
 public record LogSettings(String level) {
-    static final SettingsSection SECTION = new SettingsSection("log");
+    static final SettingsSection SECTION = new SettingsSection("log", LogSettings::new);
     private static final Setting<String> LEVEL = SECTION.setting(
             "level",
             SettingType.oneOf("error", "warn", "info", "debug", "trace"),

@@ -17,7 +17,7 @@ import java.time.Duration;
  * @param insecureNetwork whether other machines may reach the node without TLS or access control
  */
 public record NodeSettings(String name, Path data, Duration shutdownTimeout, boolean warmUp, boolean insecureNetwork) {
-    static final SettingsSection SECTION = new SettingsSection("node");
+    static final SettingsSection SECTION = new SettingsSection("node", NodeSettings::new);
     static final Setting<String> NAME = SECTION.setting(
             "name",
             SettingType.NAME,
@@ -52,5 +52,15 @@ public record NodeSettings(String name, Path data, Duration shutdownTimeout, boo
                 values.get(SHUTDOWN_TIMEOUT),
                 values.get(WARM_UP),
                 values.get(INSECURE_NETWORK));
+    }
+
+    /** Records an error if a path is in the data directory, whose copy must not reveal keys and whose loss must not include a backup. */
+    public static void checkOutsideData(SettingValues values, Setting<?> setting, Path path, String kind) {
+        Path data = values.get(DATA).toAbsolutePath().normalize();
+        values.check(
+                !path.toAbsolutePath().normalize().startsWith(data),
+                setting,
+                path,
+                "a " + kind + " outside the data directory " + data);
     }
 }

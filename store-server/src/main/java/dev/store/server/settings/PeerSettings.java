@@ -14,7 +14,7 @@ import java.time.Duration;
  * @param statusTimeout for a status query
  */
 public record PeerSettings(Duration proposeTimeout, Duration readTimeout, Duration statusTimeout) {
-    static final SettingsSection SECTION = new SettingsSection("peer");
+    static final SettingsSection SECTION = new SettingsSection("peer", PeerSettings::new);
     static final Setting<Duration> PROPOSE_TIMEOUT = SECTION.setting(
             "propose-timeout",
             SettingType.duration("100ms", "5m"),

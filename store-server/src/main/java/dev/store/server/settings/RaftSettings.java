@@ -23,7 +23,7 @@ public record RaftSettings(
         Duration electionTimeoutMax,
         String stepOver) {
 
-    static final SettingsSection SECTION = new SettingsSection("raft");
+    static final SettingsSection SECTION = new SettingsSection("raft", RaftSettings::new);
     static final Setting<Endpoint> LISTEN = SECTION.setting(
             "listen", Endpoint.TYPE, "127.0.0.1:7401", "Address that the Raft port listens on, for other members.");
     static final Setting<Optional<Endpoint>> ADVERTISE = SECTION.setting(

@@ -20,8 +20,8 @@ public final class RedactedSettings {
 
     private RedactedSettings() {}
 
-    public static Map<String, String> of(EffectiveSettings effective) {
-        SettingValues values = effective.values();
+    public static Map<String, String> of(ServerSettings settings) {
+        SettingValues values = settings.values();
         return values.catalog().settings().stream()
                 .collect(Collectors.toUnmodifiableMap(
                         Setting::name, setting -> redact(setting.name(), values.text(setting))));

@@ -13,7 +13,8 @@ import java.util.Optional;
  * @param keyFile the file with the master keys; empty if the node has none
  */
 public record SecretsSettings(Optional<Path> keyFile) {
-    static final SettingsSection SECTION = new SettingsSection("secrets");
+    public static final SettingsSection SECTION =
+            new SettingsSection("secrets", SecretsSettings::new).withSharedPrefix();
     static final Setting<Optional<Path>> KEY_FILE = SECTION.setting(
             "key-file",
             SettingType.optional(SettingType.FILE),
@@ -23,5 +24,6 @@ public record SecretsSettings(Optional<Path> keyFile) {
 
     SecretsSettings(SettingValues values) {
         this(values.get(KEY_FILE));
+        keyFile.ifPresent(file -> NodeSettings.checkOutsideData(values, KEY_FILE, file, "file"));
     }
 }

@@ -3,140 +3,186 @@ package dev.store.server.settings;
 import dev.store.server.core.settings.Setting;
 import dev.store.server.core.settings.SettingValues;
 import dev.store.server.core.settings.SettingsCatalog;
-import java.nio.file.Path;
+import dev.store.server.core.settings.SettingsErrors;
+import dev.store.server.core.settings.SettingsSection;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 
-/** All settings of a node, with one component for each section of {@code store.yaml}. */
-public record ServerSettings(
-        NodeSettings node,
-        ClientSettings client,
-        HttpSettings http,
-        ConsoleSettings console,
-        DnsSettings dns,
-        ConsulSettings consul,
-        RaftSettings raft,
-        TlsSettings tls,
-        ClusterSettings cluster,
-        SnapshotSettings snapshot,
-        HistorySettings history,
-        LimitsSettings limits,
-        PeerSettings peer,
-        ChecksSettings checks,
-        AccessSettings access,
-        AuditSettings audit,
-        TracingSettings tracing,
-        LogSettings log,
-        AdapterSettings adapters,
-        SecretsSettings secrets,
-        ZooKeeperSettings zookeeper,
-        BackupSettings backup) {
-
-    public static final SettingsCatalog CATALOG = new SettingsCatalog(List.of(
+/** All settings of a node: one record for each section of {@code store.yaml}, and the raw values with their sources. */
+public final class ServerSettings {
+    /** The sections that every node has. Each feature declares its own. */
+    public static final List<SettingsSection> SECTIONS = List.of(
             NodeSettings.SECTION,
             ClientSettings.SECTION,
             HttpSettings.SECTION,
-            AdapterSettings.SECTION,
-            ConsoleSettings.SECTION,
-            DnsSettings.SECTION,
-            ConsulSettings.SECTION,
-            ZooKeeperSettings.SECTION,
             RaftSettings.SECTION,
             TlsSettings.SECTION,
             ClusterSettings.SECTION,
             SnapshotSettings.SECTION,
-            BackupSettings.SECTION,
             HistorySettings.SECTION,
             LimitsSettings.SECTION,
             PeerSettings.SECTION,
-            ChecksSettings.SECTION,
             AccessSettings.SECTION,
-            SecretsSettings.SECTION,
-            AuditSettings.SECTION,
             TracingSettings.SECTION,
-            LogSettings.SECTION));
+            LogSettings.SECTION);
 
-    ServerSettings(SettingValues values) {
-        this(
-                new NodeSettings(values),
-                new ClientSettings(values),
-                new HttpSettings(values),
-                new ConsoleSettings(values),
-                new DnsSettings(values),
-                new ConsulSettings(values),
-                new RaftSettings(values),
-                new TlsSettings(values),
-                new ClusterSettings(values),
-                new SnapshotSettings(values),
-                new HistorySettings(values),
-                new LimitsSettings(values),
-                new PeerSettings(values),
-                new ChecksSettings(values),
-                new AccessSettings(values),
-                new AuditSettings(values),
-                new TracingSettings(values),
-                new LogSettings(values),
-                new AdapterSettings(values),
-                new SecretsSettings(values),
-                new ZooKeeperSettings(values),
-                new BackupSettings(values));
+    /** The section with the switches of the protocol adapters. */
+    public static final String ADAPTERS = "adapters";
+
+    private final SettingValues values;
+    private final Map<Class<?>, Record> sections = new HashMap<>();
+    private final List<OptionalPort> optionalPorts = new ArrayList<>();
+
+    private ServerSettings(SettingValues values) {
+        this.values = values;
+        for (SettingsSection section : values.catalog().sections()) {
+            section.read(values).ifPresent(record -> {
+                sections.put(record.getClass(), record);
+                if (record instanceof OptionalPort port && !isDisabled(section.name())) {
+                    optionalPorts.add(port);
+                }
+            });
+        }
         // Invalid values were replaced by defaults, which could cause misleading errors in the checks across sections.
         if (values.allValid()) {
-            checkPorts(values);
+            checkPorts();
             checkProposeTimeout(values);
             checkMembers(values);
-            checkPaths(values);
         }
     }
 
-    /** A copy of the data directory must not be enough to read the secrets, and its loss must not include the backup. */
-    private void checkPaths(SettingValues values) {
-        secrets.keyFile().ifPresent(file -> checkOutsideData(values, SecretsSettings.KEY_FILE, file, "file"));
-        backup.keyFile().ifPresent(file -> checkOutsideData(values, BackupSettings.KEY_FILE, file, "file"));
-        if (backup.isEnabled() && !backup.isBucket()) {
-            checkOutsideData(values, BackupSettings.TARGET, Path.of(backup.target()), "directory");
-        }
+    /**
+     * Loads and validates the settings.
+     *
+     * @throws SettingsException with all problems
+     */
+    public static ServerSettings load(SettingsCatalog catalog, SettingsSources sources) {
+        SettingsErrors errors = new SettingsErrors();
+        SettingValues values = sources.read(catalog, errors);
+        // A section without a record is validated too.
+        catalog.sections().stream()
+                .filter(section -> section.name().equals(ADAPTERS))
+                .flatMap(section -> section.settings().stream())
+                .forEach(values::get);
+        ServerSettings settings = new ServerSettings(values);
+        errors.throwIfAny(SettingsException::new);
+        return settings;
     }
 
-    private void checkOutsideData(SettingValues values, Setting<?> setting, Path path, String kind) {
-        Path data = node.data().toAbsolutePath().normalize();
-        values.check(
-                !path.toAbsolutePath().normalize().startsWith(data),
-                setting,
-                path,
-                "a " + kind + " outside the data directory " + data);
+    /** The record of a section. */
+    public <T extends Record> T get(Class<T> section) {
+        return section.cast(Objects.requireNonNull(sections.get(section), section.getName()));
     }
 
-    private void checkPorts(SettingValues values) {
+    public NodeSettings node() {
+        return get(NodeSettings.class);
+    }
+
+    public ClientSettings client() {
+        return get(ClientSettings.class);
+    }
+
+    public HttpSettings http() {
+        return get(HttpSettings.class);
+    }
+
+    public RaftSettings raft() {
+        return get(RaftSettings.class);
+    }
+
+    public TlsSettings tls() {
+        return get(TlsSettings.class);
+    }
+
+    public ClusterSettings cluster() {
+        return get(ClusterSettings.class);
+    }
+
+    public SnapshotSettings snapshot() {
+        return get(SnapshotSettings.class);
+    }
+
+    public HistorySettings history() {
+        return get(HistorySettings.class);
+    }
+
+    public LimitsSettings limits() {
+        return get(LimitsSettings.class);
+    }
+
+    public PeerSettings peer() {
+        return get(PeerSettings.class);
+    }
+
+    public AccessSettings access() {
+        return get(AccessSettings.class);
+    }
+
+    public TracingSettings tracing() {
+        return get(TracingSettings.class);
+    }
+
+    public LogSettings log() {
+        return get(LogSettings.class);
+    }
+
+    /** Whether the adapter with this key is switched off. */
+    public boolean isDisabled(String adapter) {
+        return values.catalog()
+                .find(ADAPTERS + "." + adapter)
+                .filter(setting -> values.get(setting).equals(false))
+                .isPresent();
+    }
+
+    /** The optional ports, without those of disabled adapters. */
+    public List<OptionalPort> optionalPorts() {
+        return List.copyOf(optionalPorts);
+    }
+
+    /** The names of the settings by which the operator has overridden a safe default. They all start with "insecure-". */
+    public List<String> insecureOverrides() {
+        return values.catalog().settings().stream()
+                .filter(setting -> setting.name().contains(".insecure-")
+                        && values.get(setting).equals(true))
+                .map(Setting::name)
+                .toList();
+    }
+
+    /** The raw values and their sources. */
+    public SettingValues values() {
+        return values;
+    }
+
+    private void checkPorts() {
+        Endpoint clients = client().listen();
+        Endpoint members = raft().listen();
         values.check(
-                client.listen().port() == 0 || !client.listen().equals(raft.listen()),
+                clients.port() == 0 || !clients.equals(members),
                 RaftSettings.LISTEN,
-                raft.listen(),
+                members,
                 "an address other than client.listen");
-        checkApart(values, HttpSettings.LISTEN, http.listen());
-        if (adapters.isEnabled(Adapter.ZOOKEEPER)) {
-            checkApart(values, ZooKeeperSettings.LISTEN, zookeeper.listen());
-        }
-        if (!adapters.isEnabled(Adapter.DNS)) {
-            return;
-        }
-        checkApart(values, DnsSettings.LISTEN, dns.listen());
-        values.check(
-                dns.listen().isEmpty()
-                        || dns.listen().get().port() == 0
-                        || !dns.listen().equals(http.listen()),
-                DnsSettings.LISTEN,
-                dns.listen().map(Endpoint::toString).orElse(""),
-                "an address other than http.listen");
-    }
-
-    private void checkApart(SettingValues values, Setting<?> setting, Optional<Endpoint> listen) {
-        listen.filter(own -> own.port() != 0)
-                .ifPresent(own -> values.check(
-                        !own.equals(client.listen()) && !own.equals(raft.listen()),
-                        setting,
+        Map<Endpoint, String> chosen = new HashMap<>();
+        for (OptionalPort port : optionalPorts) {
+            port.listen().filter(own -> own.port() != 0).ifPresent(own -> {
+                values.check(
+                        !own.equals(clients) && !own.equals(members),
+                        port.listenSetting(),
                         own,
-                        "an address other than client.listen and raft.listen"));
+                        "an address other than client.listen and raft.listen");
+                values.check(
+                        !chosen.containsKey(own),
+                        port.listenSetting(),
+                        own,
+                        "an address other than " + chosen.get(own));
+                if (port.chosen()) {
+                    chosen.put(own, port.listenSetting().name());
+                }
+            });
+        }
     }
 
     /**
@@ -144,7 +190,7 @@ public record ServerSettings(
      */
     private void checkProposeTimeout(SettingValues values) {
         values.check(
-                peer.proposeTimeout().compareTo(raft.electionTimeoutMax()) > 0,
+                peer().proposeTimeout().compareTo(raft().electionTimeoutMax()) > 0,
                 PeerSettings.PROPOSE_TIMEOUT,
                 values.text(PeerSettings.PROPOSE_TIMEOUT),
                 "more than raft.election-timeout-max: " + values.text(RaftSettings.ELECTION_MAX));
@@ -156,16 +202,19 @@ public record ServerSettings(
             checkListed(
                     values,
                     ClientSettings.ADVERTISE,
-                    client.advertise(),
+                    client().advertise(),
                     self.get().client());
             checkListed(
-                    values, RaftSettings.ADVERTISE, raft.advertise(), self.get().raft());
+                    values,
+                    RaftSettings.ADVERTISE,
+                    raft().advertise(),
+                    self.get().raft());
         } else {
             values.check(
-                    cluster.members().isEmpty(),
+                    cluster().members().isEmpty(),
                     ClusterSettings.MEMBERS,
-                    cluster.members(),
-                    "a list with this node, node.name: " + node.name() + ", or cluster.join: true to join later");
+                    cluster().members(),
+                    "a list with this node, node.name: " + node().name() + ", or cluster.join: true to join later");
         }
     }
 

@@ -17,8 +17,8 @@ public final class SettingsPrinter {
     private SettingsPrinter() {}
 
     /** YAML that can be used as {@code store.yaml}. */
-    public static String yaml(EffectiveSettings effective) {
-        return yaml(effective.values());
+    public static String yaml(ServerSettings settings) {
+        return yaml(settings.values());
     }
 
     public static String yaml(SettingValues values) {
@@ -43,8 +43,8 @@ public final class SettingsPrinter {
     }
 
     /** JSON: {@code {"node.name": {"value": "n1", "origin": "default"}, …}}. */
-    public static String json(EffectiveSettings effective) {
-        SettingValues values = effective.values();
+    public static String json(ServerSettings settings) {
+        SettingValues values = settings.values();
         return values.catalog().settings().stream()
                 .map(setting -> "  " + quoted(setting.name()) + ": {\"value\": " + quoted(values.text(setting))
                         + ", \"origin\": " + quoted(values.origin(setting)) + "}")
@@ -52,8 +52,8 @@ public final class SettingsPrinter {
     }
 
     /** The explicitly set values on one line, for the log. */
-    public static String settings(EffectiveSettings effective) {
-        SettingValues values = effective.values();
+    public static String settings(ServerSettings settings) {
+        SettingValues values = settings.values();
         return values.catalog().settings().stream()
                 .filter(setting -> !values.origin(setting).equals(RawValue.DEFAULT))
                 .map(setting -> setting.name() + "=" + values.text(setting))

@@ -1,7 +1,6 @@
 package dev.store.server.settings;
 
 import dev.store.server.core.settings.Setting;
-import dev.store.server.core.settings.SettingType;
 import dev.store.server.core.settings.SettingsCatalog;
 import dev.store.server.core.settings.SettingsSection;
 import java.util.ArrayList;
@@ -15,18 +14,6 @@ public final class SettingsReference {
     private SettingsReference() {}
 
     /** The help text of all flags, wrapped to the width of a terminal. */
-    public static List<String> flags() {
-        return flags(ServerSettings.CATALOG);
-    }
-
-    /** Whether a flag is boolean, and so may be given without a value. */
-    public static boolean isSwitch(String name) {
-        return ServerSettings.CATALOG
-                .find(name)
-                .filter(setting -> setting.type().equals(SettingType.SWITCH))
-                .isPresent();
-    }
-
     public static List<String> flags(SettingsCatalog catalog) {
         List<String> lines = new ArrayList<>();
         for (Setting<?> setting : catalog.settings()) {

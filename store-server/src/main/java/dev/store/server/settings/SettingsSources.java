@@ -35,9 +35,6 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
 
     private static final Pattern SERVICE_URL = Pattern.compile("(tcp|udp|sctp)://.+");
 
-    /** Sections that came after a release, whose users may have variables of their own such as {@code STORE_ZOOKEEPER_HOSTS}. */
-    private static final List<String> SHARED_PREFIXES = List.of("backup", "secrets", "zookeeper");
-
     public SettingsSources {
         environment = Map.copyOf(environment);
         // The order in which flags were given is the order in which problems are reported.
@@ -73,7 +70,7 @@ public record SettingsSources(@Nullable Path file, Map<String, String> environme
         // Other Store programs have their own variables (STORE_ENDPOINTS), so only those named after a section belong
         // to the server.
         List<String> prefixes = catalog.sections().stream()
-                .filter(section -> !SHARED_PREFIXES.contains(section.name()))
+                .filter(section -> !section.hasSharedPrefix())
                 .map(section -> "STORE_" + section.name().toUpperCase(Locale.ROOT) + "_")
                 .toList();
         Map<String, RawValue> given = new LinkedHashMap<>();

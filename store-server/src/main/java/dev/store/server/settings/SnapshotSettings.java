@@ -15,7 +15,7 @@ import java.time.Duration;
  * @param keepLogBytes the maximum size of those entries
  */
 public record SnapshotSettings(long logBytes, Duration interval, long keepLogEntries, long keepLogBytes) {
-    static final SettingsSection SECTION = new SettingsSection("snapshot");
+    static final SettingsSection SECTION = new SettingsSection("snapshot", SnapshotSettings::new);
     private static final Setting<Long> LOG_BYTES = SECTION.setting(
             "log-bytes",
             SettingType.size("1MiB", "64GiB"),

@@ -34,7 +34,7 @@ public record TlsSettings(
         TlsProvider provider,
         ProxyTlsSettings proxies) {
 
-    static final SettingsSection SECTION = new SettingsSection("tls");
+    static final SettingsSection SECTION = new SettingsSection("tls", TlsSettings::new);
     private static final Setting<String> MODE = SECTION.setting(
             "mode",
             SettingType.oneOf("off", "accept", "prefer", "require"),

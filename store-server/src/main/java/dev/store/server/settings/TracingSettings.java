@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param headers a file with HTTP headers for the collector
  */
 public record TracingSettings(Optional<String> endpoint, double share, Optional<Path> headers) {
-    static final SettingsSection SECTION = new SettingsSection("tracing");
+    static final SettingsSection SECTION = new SettingsSection("tracing", TracingSettings::new);
     private static final Setting<Optional<String>> ENDPOINT = SECTION.setting(
             "endpoint",
             SettingType.optional(SettingType.text("https?://[^\\s/?#]+(/[^\\s?#]*)?", "http(s)://host:port")),

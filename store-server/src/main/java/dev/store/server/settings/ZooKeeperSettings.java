@@ -31,11 +31,13 @@ public record ZooKeeperSettings(
         Duration minSessionTimeout,
         Duration maxSessionTimeout,
         Duration containerCheckInterval,
-        List<String> servicePaths) {
+        List<String> servicePaths)
+        implements OptionalPort {
     private static final int AFTER_CLIENTS = 4;
     private static final String AUTO = "auto";
 
-    static final SettingsSection SECTION = new SettingsSection("zookeeper");
+    public static final SettingsSection SECTION =
+            new SettingsSection("zookeeper", ZooKeeperSettings::new).withSharedPrefix();
 
     private static final SettingType<Optional<Endpoint>> ADDRESS = SettingType.optional(Endpoint.TYPE);
 
@@ -98,6 +100,11 @@ public record ZooKeeperSettings(
                 MIN_TIMEOUT,
                 values.text(MIN_TIMEOUT),
                 "at most zookeeper.max-session-timeout: " + values.text(MAX_TIMEOUT));
+    }
+
+    @Override
+    public Setting<?> listenSetting() {
+        return LISTEN;
     }
 
     /** {@link SettingType#listOf} would join two paths that a blank separates. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.server.process.ServerArguments.Action;
 import dev.store.server.settings.SettingsException;
+import dev.store.server.testing.TestProduct;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +16,7 @@ class ServerArgumentsTest {
     @Test
     void flagsTakeTheirValueAttachedOrFromTheNextWord() {
         ServerArguments line = ServerArguments.parse(
+                TestProduct.PRODUCT.catalog(),
                 List.of("--node.name=n1", "--log.level", "debug", "--config", "x.yaml", "--node.data=a=b"));
 
         assertThat(line.action()).isEqualTo(Action.START);
@@ -24,19 +26,24 @@ class ServerArgumentsTest {
 
     @Test
     void aSwitchMayStandAlone() {
-        assertThat(ServerArguments.parse(List.of("--cluster.join")).flags()).isEqualTo(Map.of("cluster.join", "true"));
-        assertThat(ServerArguments.parse(List.of("--cluster.join", "--node.name=b"))
+        assertThat(ServerArguments.parse(TestProduct.PRODUCT.catalog(), List.of("--cluster.join"))
+                        .flags())
+                .isEqualTo(Map.of("cluster.join", "true"));
+        assertThat(ServerArguments.parse(TestProduct.PRODUCT.catalog(), List.of("--cluster.join", "--node.name=b"))
                         .flags())
                 .isEqualTo(Map.of("cluster.join", "true", "node.name", "b"));
-        assertThat(ServerArguments.parse(List.of("--cluster.join", "false")).flags())
+        assertThat(ServerArguments.parse(TestProduct.PRODUCT.catalog(), List.of("--cluster.join", "false"))
+                        .flags())
                 .isEqualTo(Map.of("cluster.join", "false"));
-        assertThat(ServerArguments.parse(List.of("--cluster.join=false")).flags())
+        assertThat(ServerArguments.parse(TestProduct.PRODUCT.catalog(), List.of("--cluster.join=false"))
+                        .flags())
                 .isEqualTo(Map.of("cluster.join", "false"));
     }
 
     @Test
     void allInvalidArgumentsAreReported() {
         assertThatThrownBy(() -> ServerArguments.parse(
+                        TestProduct.PRODUCT.catalog(),
                         List.of("start", "--node.name=a", "--node.name=b", "-o", "xml", "--raft.listen")))
                 .isInstanceOf(SettingsException.class)
                 .hasMessageContaining("start: unexpected argument")
@@ -47,12 +54,15 @@ class ServerArgumentsTest {
 
     @Test
     void helpWinsOverMistakes() {
-        assertThat(ServerArguments.parse(List.of("what", "--help")).action()).isEqualTo(Action.HELP);
+        assertThat(ServerArguments.parse(TestProduct.PRODUCT.catalog(), List.of("what", "--help"))
+                        .action())
+                .isEqualTo(Action.HELP);
     }
 
     @Test
     void printConfigCanPrintJson() {
-        ServerArguments line = ServerArguments.parse(List.of("--print-config", "-o", "json"));
+        ServerArguments line =
+                ServerArguments.parse(TestProduct.PRODUCT.catalog(), List.of("--print-config", "-o", "json"));
 
         assertThat(line.action()).isEqualTo(Action.PRINT_SETTINGS);
         assertThat(line.json()).isTrue();

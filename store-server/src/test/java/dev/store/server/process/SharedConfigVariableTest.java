@@ -3,6 +3,7 @@ package dev.store.server.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.store.server.testing.TestProduct;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * client. The server ignores a contexts file.
  */
 class SharedConfigVariableTest {
-    private final ServerArguments command = ServerArguments.parse(List.of());
+    private final ServerArguments command = ServerArguments.parse(TestProduct.PRODUCT.catalog(), List.of());
 
     @TempDir
     Path directory;

@@ -8,8 +8,8 @@ import dev.store.server.StoreServer;
 import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.SettingsException;
-import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
+import dev.store.server.testing.TestProduct;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -44,11 +44,10 @@ class UnencryptedBucketTest {
 
     @Test
     void aRestoreCanLoadTheSettingsThatANodeRefuses(@TempDir Path data) {
-        ServerSettings settings = SettingsLoader.load(
-                        new SettingsSources(null, BUCKET, Map.of("node.data", data.toString())))
-                .settings();
+        ServerSettings settings =
+                TestProduct.PRODUCT.settings(new SettingsSources(null, BUCKET, Map.of("node.data", data.toString())));
 
-        assertThatThrownBy(() -> StoreServer.start(settings, (reason, cause) -> {}, List.of()))
+        assertThatThrownBy(() -> StoreServer.start(TestProduct.PRODUCT, settings, (reason, cause) -> {}, List.of()))
                 .isInstanceOf(SettingsException.class);
         assertThat(data).isEmptyDirectory();
     }

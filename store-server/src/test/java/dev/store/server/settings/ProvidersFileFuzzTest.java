@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.server.core.settings.YamlFields;
 import dev.store.server.testing.Fuzz;
+import dev.store.server.testing.TestProduct;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -81,9 +82,9 @@ class ProvidersFileFuzzTest {
         Path file = directory.resolve("providers.yaml");
         SettingsSources sources = new SettingsSources(null, Map.of(), Map.of("access.providers", file.toString()));
 
-        assertThatThrownBy(() -> SettingsLoader.load(sources)).hasMessageContaining(file + ": cannot be read");
+        assertThatThrownBy(() -> TestProduct.PRODUCT.settings(sources)).hasMessageContaining(file + ": cannot be read");
         Files.writeString(file, SPIFFE);
-        assertThatThrownBy(() -> SettingsLoader.load(sources)).hasMessageContaining("tls.mode other than off");
+        assertThatThrownBy(() -> TestProduct.PRODUCT.settings(sources)).hasMessageContaining("tls.mode other than off");
     }
 
     private static void assertRefused(String yaml, String problem) {

@@ -3,6 +3,7 @@ package dev.store.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.store.server.testing.TestProduct;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,8 +57,6 @@ class RootPasswordTest {
                 "tls.certificate", "n1.pem",
                 "tls.key", "n1-key.pem",
                 "tls.authorities", "ca.pem");
-        return SettingsLoader.load(new SettingsSources(null, Map.of(), flags))
-                .settings()
-                .access();
+        return TestProduct.settings(flags).access();
     }
 }

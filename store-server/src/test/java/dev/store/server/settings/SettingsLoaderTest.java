@@ -6,15 +6,16 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import dev.store.raft.FoundingPolicy;
 import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.core.settings.SettingType;
+import dev.store.server.testing.TestProduct;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -144,73 +145,68 @@ public class SettingsLoaderTest {
     void everyKeyOfTheFileReachesItsPlace() throws IOException {
         Path file = file(WHOLE_FILE);
 
-        ServerSettings settings = SettingsLoader.load(new SettingsSources(file, Map.of(), Map.of()))
-                .settings();
+        ServerSettings settings = TestProduct.PRODUCT.settings(new SettingsSources(file, Map.of(), Map.of()));
 
         Endpoint client = new Endpoint("a.example", 1);
         Endpoint raft = new Endpoint("a.example", 2);
         InitialMember a = new InitialMember("a", raft, client);
         InitialMember b = new InitialMember("b", new Endpoint("b.example", 2), new Endpoint("b.example", 1));
-        assertThat(settings)
-                .isEqualTo(new ServerSettings(
-                        new NodeSettings("a", Path.of("/var/lib/store"), Duration.ofMinutes(1), true, false),
-                        new ClientSettings(
-                                new Endpoint("0.0.0.0", 1),
-                                client,
-                                2,
-                                3,
-                                Duration.ofSeconds(4),
-                                Duration.ofSeconds(5),
-                                Duration.ofSeconds(6)),
-                        new HttpSettings(Optional.of(new Endpoint("0.0.0.0", 8)), true, List.of()),
-                        new ConsoleSettings(true),
-                        new DnsSettings(Optional.of(new Endpoint("0.0.0.0", 9)), true, Duration.ofSeconds(5)),
-                        new ConsulSettings(Optional.of("eu-1")),
-                        new RaftSettings(
-                                new Endpoint("::1", 2), raft, Duration.ofMillis(300), Duration.ofMillis(600), "12@34"),
-                        new TlsSettings(
-                                TlsMode.PREFER,
-                                Optional.of(Path.of("/etc/store/a.crt")),
-                                Optional.of(Path.of("/etc/store/a.key")),
-                                Optional.of(Path.of("/etc/store/ca.crt")),
-                                Optional.of(Path.of("/etc/store/ca.crl")),
-                                ClientCertificates.REQUIRE,
-                                Optional.empty(),
-                                "{name}.store.example",
-                                TlsProvider.JDK,
-                                ProxyTlsSettings.defaults(false)),
-                        new ClusterSettings(
-                                "c",
-                                UUID.fromString("6ba7b810-9dad-41d1-80b4-00c04fd430c8"),
-                                List.of(a, b),
-                                false,
-                                FoundingPolicy.DEFAULT,
-                                FeatureLevel.NEWEST,
-                                Optional.empty(),
-                                Optional.empty()),
-                        new SnapshotSettings(2L << 20, Duration.ZERO, 7, 3L << 20),
-                        new HistorySettings(Duration.ofDays(7), 1_000, Duration.ofMillis(1_500)),
-                        new LimitsSettings(65_536, 8, 9, 10, 11, Duration.ofMinutes(2)),
-                        new PeerSettings(Duration.ofSeconds(12), Duration.ofSeconds(13), Duration.ofSeconds(14)),
-                        new ChecksSettings(
-                                true, List.of(AddressRange.parse("10.0.0.0/8"), AddressRange.parse("fd00::1"))),
-                        new AccessSettings(
-                                "https://issuer.example",
-                                "store",
-                                "/etc/store/issuer.json",
-                                "email",
-                                List.of(),
-                                Optional.empty()),
-                        new AuditSettings(Optional.of(Path.of("/var/log/store/audit.json")), true, 1 << 20, 3),
-                        new TracingSettings(
-                                Optional.of("http://collector.example:4318"),
-                                0.5,
-                                Optional.of(Path.of("/etc/store/collector.headers"))),
-                        new LogSettings("debug"),
-                        new AdapterSettings(Set.of()),
-                        new SecretsSettings(Optional.empty()),
-                        settings.zookeeper(),
-                        settings.backup()));
+        List<Record> expected = List.of(
+                new NodeSettings("a", Path.of("/var/lib/store"), Duration.ofMinutes(1), true, false),
+                new ClientSettings(
+                        new Endpoint("0.0.0.0", 1),
+                        client,
+                        2,
+                        3,
+                        Duration.ofSeconds(4),
+                        Duration.ofSeconds(5),
+                        Duration.ofSeconds(6)),
+                new HttpSettings(Optional.of(new Endpoint("0.0.0.0", 8)), true, List.of()),
+                new ConsoleSettings(true),
+                new DnsSettings(Optional.of(new Endpoint("0.0.0.0", 9)), true, Duration.ofSeconds(5)),
+                new ConsulSettings(Optional.of("eu-1")),
+                new RaftSettings(new Endpoint("::1", 2), raft, Duration.ofMillis(300), Duration.ofMillis(600), "12@34"),
+                new TlsSettings(
+                        TlsMode.PREFER,
+                        Optional.of(Path.of("/etc/store/a.crt")),
+                        Optional.of(Path.of("/etc/store/a.key")),
+                        Optional.of(Path.of("/etc/store/ca.crt")),
+                        Optional.of(Path.of("/etc/store/ca.crl")),
+                        ClientCertificates.REQUIRE,
+                        Optional.empty(),
+                        "{name}.store.example",
+                        TlsProvider.JDK,
+                        ProxyTlsSettings.defaults(false)),
+                new ClusterSettings(
+                        "c",
+                        UUID.fromString("6ba7b810-9dad-41d1-80b4-00c04fd430c8"),
+                        List.of(a, b),
+                        false,
+                        FoundingPolicy.DEFAULT,
+                        FeatureLevel.NEWEST,
+                        Optional.empty(),
+                        Optional.empty()),
+                new SnapshotSettings(2L << 20, Duration.ZERO, 7, 3L << 20),
+                new HistorySettings(Duration.ofDays(7), 1_000, Duration.ofMillis(1_500)),
+                new LimitsSettings(65_536, 8, 9, 10, 11, Duration.ofMinutes(2)),
+                new PeerSettings(Duration.ofSeconds(12), Duration.ofSeconds(13), Duration.ofSeconds(14)),
+                new ChecksSettings(true, List.of(AddressRange.parse("10.0.0.0/8"), AddressRange.parse("fd00::1"))),
+                new AccessSettings(
+                        "https://issuer.example",
+                        "store",
+                        "/etc/store/issuer.json",
+                        "email",
+                        List.of(),
+                        Optional.empty()),
+                new AuditSettings(Optional.of(Path.of("/var/log/store/audit.json")), true, 1 << 20, 3),
+                new TracingSettings(
+                        Optional.of("http://collector.example:4318"),
+                        0.5,
+                        Optional.of(Path.of("/etc/store/collector.headers"))),
+                new LogSettings("debug"));
+        assertThat(expected)
+                .allSatisfy(
+                        section -> assertThat(settings.get(section.getClass())).isEqualTo(section));
     }
 
     @Test
@@ -230,11 +226,11 @@ public class SettingsLoaderTest {
 
     @Test
     void eachAdapterHasItsOwnSwitch() {
-        for (Adapter adapter : Adapter.values()) {
-            assertThat(load(Map.of("STORE_ADAPTERS_" + adapter, "false"), Map.of())
-                            .adapters()
-                            .disabled())
-                    .containsExactly(adapter);
+        List<String> adapters = List.of("json", "etcd", "consul", "spring", "eureka", "dns", "xds", "zookeeper");
+        for (String adapter : adapters) {
+            ServerSettings settings =
+                    load(Map.of("STORE_ADAPTERS_" + adapter.toUpperCase(Locale.ROOT), "false"), Map.of());
+            assertThat(adapters).filteredOn(settings::isDisabled).containsExactly(adapter);
         }
     }
 
@@ -242,14 +238,14 @@ public class SettingsLoaderTest {
     void flagsBeatTheEnvironmentWhichBeatsTheFileWhichBeatsDefaults() throws IOException {
         Path file = file("cluster: {name: file}\nlog: {level: warn}\nnode: {name: from-file}");
 
-        EffectiveSettings effective = SettingsLoader.load(new SettingsSources(
+        ServerSettings effective = TestProduct.PRODUCT.settings(new SettingsSources(
                 file,
                 Map.of("STORE_CLUSTER_NAME", "environment", "STORE_LOG_LEVEL", "debug"),
                 Map.of("log.level", "trace")));
 
-        assertThat(effective.settings().node().name()).isEqualTo("from-file");
-        assertThat(effective.settings().cluster().name()).isEqualTo("environment");
-        assertThat(effective.settings().log().level()).isEqualTo("trace");
+        assertThat(effective.node().name()).isEqualTo("from-file");
+        assertThat(effective.cluster().name()).isEqualTo("environment");
+        assertThat(effective.log().level()).isEqualTo("trace");
         assertThat(origin(effective, "node.name")).isEqualTo(file + ":3");
         assertThat(origin(effective, "cluster.name")).isEqualTo("STORE_CLUSTER_NAME");
         assertThat(origin(effective, "log.level")).isEqualTo("--log.level");
@@ -288,8 +284,8 @@ public class SettingsLoaderTest {
         assertThat(problems(new SettingsSources(file, Map.of(), Map.of())))
                 .anySatisfy(p -> assertThat(p).contains(file + ": line 2: byte 0xeb (expected: UTF-8"));
         Files.writeString(file, "\uFEFFnode:\r\n  name: n7\r\n");
-        assertThat(SettingsLoader.load(new SettingsSources(file, Map.of(), Map.of()))
-                        .settings()
+        assertThat(TestProduct.PRODUCT
+                        .settings(new SettingsSources(file, Map.of(), Map.of()))
                         .node()
                         .name())
                 .isEqualTo("n7");
@@ -362,7 +358,7 @@ public class SettingsLoaderTest {
 
     @Test
     void theDnsPortIsThreeAboveThatOfClientsAndNoOtherPortOfTheNode() {
-        assertThat(load(Map.of(), Map.of("client.listen", "127.0.0.1:7410")).dns())
+        assertThat(load(Map.of(), Map.of("client.listen", "127.0.0.1:7410")).get(DnsSettings.class))
                 .isEqualTo(new DnsSettings(Optional.of(new Endpoint("127.0.0.1", 7413)), false, Duration.ZERO));
         assertThat(problems(new SettingsSources(
                         null, Map.of(), Map.of("http.listen", "127.0.0.1:53", "dns.listen", "127.0.0.1:53"))))
@@ -386,8 +382,7 @@ public class SettingsLoaderTest {
     void whatIsLeftEmptyOrCommentedOutSetsNothing(String text) throws IOException {
         Path file = file(text);
 
-        assertThat(SettingsLoader.load(new SettingsSources(file, Map.of(), Map.of()))
-                        .settings())
+        assertThat(TestProduct.PRODUCT.settings(new SettingsSources(file, Map.of(), Map.of())))
                 .isEqualTo(load(Map.of(), Map.of()));
     }
 
@@ -458,16 +453,18 @@ public class SettingsLoaderTest {
     }
 
     private static ServerSettings load(Map<String, String> environment, Map<String, String> flags) {
-        return SettingsLoader.load(new SettingsSources(null, environment, flags))
-                .settings();
+        return TestProduct.PRODUCT.settings(new SettingsSources(null, environment, flags));
     }
 
-    private static String origin(EffectiveSettings effective, String name) {
-        return effective.values().origin(ServerSettings.CATALOG.find(name).orElseThrow());
+    private static String origin(ServerSettings effective, String name) {
+        return effective
+                .values()
+                .origin(TestProduct.PRODUCT.catalog().find(name).orElseThrow());
     }
 
     private static List<String> problems(SettingsSources sources) {
-        SettingsException failure = catchThrowableOfType(SettingsException.class, () -> SettingsLoader.load(sources));
+        SettingsException failure =
+                catchThrowableOfType(SettingsException.class, () -> TestProduct.PRODUCT.settings(sources));
         assertThat(failure).as("refused").isNotNull();
         return failure.problems();
     }

@@ -2,9 +2,11 @@ package dev.store.server.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.server.testing.TestProduct;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,17 +26,17 @@ class SettingsPrinterTest {
 
     @Test
     void whatIsPrintedAsYamlReadsBackAsTheSameConfiguration() throws IOException {
-        EffectiveSettings effective = SettingsLoader.load(new SettingsSources(null, Map.of(), FLAGS));
+        ServerSettings effective = TestProduct.settings(FLAGS);
         Path file = Files.writeString(directory.resolve("store.yaml"), SettingsPrinter.yaml(effective));
 
-        EffectiveSettings again = SettingsLoader.load(new SettingsSources(file, Map.of(), Map.of()));
+        ServerSettings again = TestProduct.PRODUCT.settings(new SettingsSources(file, Map.of(), Map.of()));
 
-        assertThat(again.settings()).isEqualTo(effective.settings());
+        assertThat(records(again)).isEqualTo(records(effective));
     }
 
     @Test
     void eachValueIsPrintedWithItsOrigin() {
-        String yaml = SettingsPrinter.yaml(SettingsLoader.load(
+        String yaml = SettingsPrinter.yaml(TestProduct.PRODUCT.settings(
                 new SettingsSources(null, Map.of("STORE_LOG_LEVEL", "warn"), Map.of("node.name", "n7"))));
 
         assertThat(yaml).contains("  name: n7  # --node.name\n");
@@ -44,12 +46,18 @@ class SettingsPrinterTest {
 
     @Test
     void jsonNamesEveryKeyWithValueAndOrigin() {
-        String json = SettingsPrinter.json(SettingsLoader.load(new SettingsSources(null, Map.of(), FLAGS)));
+        String json = SettingsPrinter.json(TestProduct.settings(FLAGS));
 
         assertThat(json)
                 .contains("\"node.data\": {\"value\": \"a \\\"quoted\\\" # folder\", \"origin\": \"--node.data\"}");
-        for (String name : ServerSettings.CATALOG.names()) {
+        for (String name : TestProduct.PRODUCT.catalog().names()) {
             assertThat(json).contains("\"" + name + "\": ");
         }
+    }
+
+    private static List<Record> records(ServerSettings settings) {
+        return settings.values().catalog().sections().stream()
+                .flatMap(section -> section.read(settings.values()).stream())
+                .toList();
     }
 }

@@ -3,6 +3,7 @@ package dev.store.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.core.settings.Setting;
+import dev.store.server.testing.TestProduct;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,25 +22,26 @@ class SettingsReferenceTest {
         int from = text.indexOf(BEGIN) + BEGIN.length();
         int to = text.indexOf(END);
         if (Boolean.getBoolean("docs.write")) {
-            text = text.substring(0, from) + SettingsReference.markdown(ServerSettings.CATALOG) + "\n"
+            text = text.substring(0, from) + SettingsReference.markdown(TestProduct.PRODUCT.catalog()) + "\n"
                     + text.substring(to);
             Files.writeString(page, text);
             to = text.indexOf(END);
         }
 
-        assertThat(text.substring(from, to)).isEqualTo(SettingsReference.markdown(ServerSettings.CATALOG) + "\n");
+        assertThat(text.substring(from, to))
+                .isEqualTo(SettingsReference.markdown(TestProduct.PRODUCT.catalog()) + "\n");
     }
 
     @Test
     void noEnvironmentVariableStandsForTwoKeys() {
-        assertThat(ServerSettings.CATALOG.settings().stream().map(Setting::environmentName))
+        assertThat(TestProduct.PRODUCT.catalog().settings().stream().map(Setting::environmentName))
                 .doesNotHaveDuplicates();
-        assertThat(ServerSettings.CATALOG.names()).doesNotHaveDuplicates();
+        assertThat(TestProduct.PRODUCT.catalog().names()).doesNotHaveDuplicates();
     }
 
     @Test
     void helpFitsATerminal() {
-        assertThat(SettingsReference.flags())
+        assertThat(SettingsReference.flags(TestProduct.PRODUCT.catalog()))
                 .allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(120));
     }
 }

@@ -3,6 +3,7 @@ package dev.store.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.store.server.testing.TestProduct;
 import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -12,8 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests that the environment variables of Kubernetes Services are ignored. */
 class SettingsSourcesTest {
     private static ServerSettings load(Map<String, String> environment) {
-        return SettingsLoader.load(new SettingsSources(null, environment, Map.of()))
-                .settings();
+        return TestProduct.PRODUCT.settings(new SettingsSources(null, environment, Map.of()));
     }
 
     @ParameterizedTest
@@ -38,7 +38,7 @@ class SettingsSourcesTest {
     @ParameterizedTest
     @ValueSource(strings = {"", " ", "\"\""})
     void anEmptyVariableIsRefusedForEverySetting(String empty) {
-        assertThat(ServerSettings.CATALOG.settings())
+        assertThat(TestProduct.PRODUCT.catalog().settings())
                 .allSatisfy(setting -> assertThatThrownBy(() -> load(Map.of(setting.environmentName(), empty)))
                         .hasMessageContaining(setting.environmentName() + ": set but empty"));
     }
@@ -52,7 +52,7 @@ class SettingsSourcesTest {
     /** Kubernetes would overwrite such a setting. */
     @Test
     void noSettingHasTheNameOfAServiceVariable() {
-        assertThat(ServerSettings.CATALOG.settings())
+        assertThat(TestProduct.PRODUCT.catalog().settings())
                 .noneMatch(setting -> setting.environmentName().matches(".*_(PORT|SERVICE_HOST)"));
     }
 }

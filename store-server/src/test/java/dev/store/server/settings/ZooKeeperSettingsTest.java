@@ -3,6 +3,7 @@ package dev.store.server.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.store.server.testing.TestProduct;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -11,9 +12,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class ZooKeeperSettingsTest {
     private static ZooKeeperSettings load(Map<String, String> environment, Map<String, String> flags) {
-        return SettingsLoader.load(new SettingsSources(null, environment, flags))
-                .settings()
-                .zookeeper();
+        return TestProduct.PRODUCT
+                .settings(new SettingsSources(null, environment, flags))
+                .get(ZooKeeperSettings.class);
     }
 
     @Test

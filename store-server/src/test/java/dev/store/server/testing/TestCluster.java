@@ -11,10 +11,7 @@ import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.TransferLeadershipRequest;
 import dev.store.api.v1.WatchGrpc;
 import dev.store.network.TcpProxy;
-import dev.store.server.NodeClock;
 import dev.store.server.StoreServer;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -333,10 +330,7 @@ public final class TestCluster implements AutoCloseable {
         flags.put("raft.listen", "127.0.0.1:" + node.raftListenPort);
         flags.put("raft.advertise", node.raftEndpoint());
         node.namespace.set(namespace);
-        node.server = StoreServer.start(
-                SettingsLoader.load(new SettingsSources(null, Map.of(), flags)).settings(), (reason, cause) -> {
-                    node.fatal = reason;
-                });
+        node.server = TestProduct.start(flags, (reason, cause) -> node.fatal = reason);
     }
 
     private String memberList() {
@@ -421,7 +415,8 @@ public final class TestCluster implements AutoCloseable {
 
         /** Lets time pass for timestamps and retention, but not for leases. */
         public void advanceClock(Duration time) {
-            NodeClock.advance(server(), time);
+            server().context().clock().observe();
+            server().context().threads().retentionClock().advance(time);
         }
 
         public boolean ready() {

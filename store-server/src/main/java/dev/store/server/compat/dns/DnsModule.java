@@ -10,6 +10,7 @@ import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.regions.RegionView;
+import dev.store.server.settings.ConsulSettings;
 import dev.store.server.settings.DnsSettings;
 import io.netty.channel.EventLoopGroup;
 import java.io.IOException;
@@ -51,7 +52,7 @@ public final class DnsModule implements ServerModule {
 
     @Override
     public void open(ServerContext context, Ports ports) throws IOException {
-        DnsSettings settings = context.settings().dns();
+        DnsSettings settings = context.settings().get(DnsSettings.class);
         if (settings.listen().isEmpty()) {
             return;
         }
@@ -59,7 +60,7 @@ public final class DnsModule implements ServerModule {
         DnsNameLookup names = new DnsNameLookup(
                 services,
                 regions,
-                context.settings().consul().datacenterName(),
+                context.settings().get(ConsulSettings.class).datacenterName(),
                 () -> DnsMembers.asService(context.replica().info().members()),
                 thread,
                 System::nanoTime);

@@ -15,6 +15,7 @@ import dev.store.server.compat.etcd.protocol.EtcdContext;
 import dev.store.server.compat.etcd.protocol.EtcdHeaders;
 import dev.store.server.compat.etcd.protocol.InitialRevision;
 import dev.store.server.compat.etcd.watch.EtcdWatch;
+import dev.store.server.core.access.Accounts;
 import dev.store.server.core.access.LoginRenewal;
 import dev.store.server.core.auth.LeaseAuthorizer;
 import dev.store.server.core.metrics.MetricsCollector;
@@ -26,6 +27,7 @@ import dev.store.server.settings.LimitsSettings;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptor;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The server module that serves etcd's v3 API. */
@@ -36,7 +38,13 @@ public final class EtcdModule implements ServerModule {
     /** The cluster version that an etcd cluster of {@link #VERSION} reports. */
     public static final String CLUSTER_VERSION = "3.7.0";
 
+    private final Supplier<Accounts> accounts;
     private volatile @Nullable Open open;
+
+    /** @param accounts is asked when the module opens */
+    public EtcdModule(Supplier<Accounts> accounts) {
+        this.accounts = accounts;
+    }
 
     /** The services that have long-running calls, and the one that reports the member's status. */
     private record Open(EtcdWatch watch, EtcdWaitQueue queue, EtcdElections elections, EtcdMaintenance maintenance) {}
@@ -44,6 +52,7 @@ public final class EtcdModule implements ServerModule {
     @Override
     public void open(ServerContext serverContext, Ports ports) {
         Replica replica = serverContext.replica();
+        Accounts users = accounts.get();
         LimitsSettings limits = serverContext.settings().limits();
         EtcdHeaders headers = new EtcdHeaders(replica);
         EtcdContext context = new EtcdContext(
@@ -72,10 +81,10 @@ public final class EtcdModule implements ServerModule {
                 watch,
                 leases,
                 maintenance,
-                new EtcdAuth(serverContext.accounts(), serverContext.authorizer(), headers),
+                new EtcdAuth(users, serverContext.authorizer(), headers),
                 new EtcdLocks(queue),
                 elections);
-        LoginRenewal renewal = serverContext.accounts().renewal();
+        LoginRenewal renewal = users.renewal();
         serverContext.threads().every(LoginRenewal.INTERVAL, "renew logins", () -> {
             var _ = renewal.renew();
         });

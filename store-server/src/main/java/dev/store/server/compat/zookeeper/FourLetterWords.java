@@ -107,7 +107,7 @@ final class FourLetterWords extends SimpleChannelInboundHandler<String> {
     }
 
     private String configuration(Channel channel) {
-        ZooKeeperSettings settings = shared.context().settings().zookeeper();
+        ZooKeeperSettings settings = shared.context().settings().get(ZooKeeperSettings.class);
         return "clientPort=" + ((InetSocketAddress) channel.localAddress()).getPort()
                 + "\nminSessionTimeout=" + settings.minSessionTimeout().toMillis()
                 + "\nmaxSessionTimeout=" + settings.maxSessionTimeout().toMillis() + "\n";

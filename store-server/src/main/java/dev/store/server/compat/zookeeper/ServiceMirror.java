@@ -12,6 +12,7 @@ import dev.store.server.core.records.InstanceWriter;
 import dev.store.server.core.records.Instances;
 import dev.store.server.core.records.ResolvedService;
 import dev.store.server.core.records.ServiceDirectory;
+import dev.store.server.settings.ZooKeeperSettings;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.util.List;
@@ -102,7 +103,7 @@ final class ServiceMirror implements ServiceDirectory.ChangeListener, AutoClosea
         this.writer = writer;
         this.job = Caller.job("zookeeper")
                 .through(ClientIdentity.VIA, "")
-                .in(context.settings().zookeeper().namespace());
+                .in(context.settings().get(ZooKeeperSettings.class).namespace());
     }
 
     void start() {

@@ -4,6 +4,7 @@ import dev.store.api.error.StoreException;
 import dev.store.server.core.admission.ConnectionTable;
 import dev.store.server.core.memory.OpenCalls;
 import dev.store.server.core.module.ServerContext;
+import dev.store.server.settings.ZooKeeperSettings;
 
 /** The parts of the adapter that all its connections share. */
 record Shared(
@@ -20,7 +21,7 @@ record Shared(
     private static final int WATCH_BYTES = 280;
 
     String namespace() {
-        return context.settings().zookeeper().namespace();
+        return context.settings().get(ZooKeeperSettings.class).namespace();
     }
 
     /** Counts a watch against the member's memory and the namespace's quota, and returns the action that releases it. */

@@ -31,6 +31,8 @@ import dev.store.raft.v1.ZnodeTxn;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.records.ZnodeImports;
+import dev.store.server.service.imports.ImportableZnodes;
+import dev.store.server.settings.ZooKeeperSettings;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +50,11 @@ final class TreeImports implements ZnodeImports {
         this.context = context;
         this.tree = tree;
         this.services = services;
+    }
+
+    @Override
+    public String namespace() {
+        return context.settings().get(ZooKeeperSettings.class).namespace();
     }
 
     @Override
@@ -101,7 +108,7 @@ final class TreeImports implements ZnodeImports {
         for (ZnodeAclHolder holder : node.getHoldersList()) {
             // An empty principal would match every identity that is not a token.
             if (!holder.getPrincipal().isEmpty()
-                    && holder.getEntry().equals(ZnodeMessages.aclEntry(entry).build())) {
+                    && holder.getEntry().equals(ImportableZnodes.aclEntry(entry).build())) {
                 ZnodeAcl.Builder held = entry.toBuilder();
                 held.getIdentityBuilder()
                         .getHolderBuilder()
@@ -245,7 +252,7 @@ final class TreeImports implements ZnodeImports {
             boolean hasDigest = node.value().getAclList().stream()
                     .anyMatch(entry -> entry.getIdentity().getScheme().equals(AclRequests.DIGEST));
             ZnodeImporter.requireAcl(path, node, ZnodeAcls.READ | (hasDigest ? ZnodeAcls.ADMIN : 0), roles);
-            ImportedZnode message = ZnodeMessages.importable(
+            ImportedZnode message = ImportableZnodes.of(
                     path,
                     view.get(scope.key(ZnodeKeys.children(path)), 0)
                             .map(node::withChildren)

@@ -1,16 +1,12 @@
 package dev.store.server.compat.zookeeper;
 
-import dev.store.api.v1.ImportedZnode;
-import dev.store.api.v1.ZnodeAclEntry;
 import dev.store.api.v1.ZnodeInfo;
-import dev.store.api.v1.ZnodeStatus;
 import dev.store.raft.keyspace.znode.Znode;
-import dev.store.raft.v1.TokenHolder;
 import dev.store.raft.v1.ZnodeAcl;
-import dev.store.raft.v1.ZnodeStat;
+import dev.store.server.service.imports.ImportableZnodes;
 
 /** Converts nodes of the tree to the messages of {@code store.v1}. */
-public final class ZnodeMessages {
+final class ZnodeMessages {
     private ZnodeMessages() {}
 
     /** A node that its ACL hides from the caller. */
@@ -24,7 +20,7 @@ public final class ZnodeMessages {
                 .setPath(path)
                 .setType(node.value().getMode())
                 .setTtlMs(node.value().getTtlMs())
-                .setStat(status(node.stat()));
+                .setStat(ImportableZnodes.status(node.stat()));
     }
 
     /** A node with its data, and with its ACL but not the hashes of passwords. */
@@ -34,51 +30,8 @@ public final class ZnodeMessages {
             message.setData(node.value().getData());
         }
         for (ZnodeAcl entry : AclRequests.shown(node.value().getAclList(), false)) {
-            message.addAcl(aclEntry(entry));
+            message.addAcl(ImportableZnodes.aclEntry(entry));
         }
         return message;
-    }
-
-    /** A node with the hashes of its ACL, in the form that an import takes. */
-    public static ImportedZnode importable(String path, Znode node) {
-        ImportedZnode.Builder message = ImportedZnode.newBuilder()
-                .setZnode(path)
-                .setType(node.value().getMode())
-                .setTtlMs(node.value().getTtlMs())
-                .setStat(status(node.stat()))
-                .setSequence(node.created());
-        for (ZnodeAcl entry : node.value().getAclList()) {
-            message.addAcl(aclEntry(entry));
-            if (entry.getIdentity().hasHolder()) {
-                TokenHolder holder = entry.getIdentity().getHolder();
-                message.addHoldersBuilder()
-                        .setEntry(aclEntry(entry))
-                        .setPrincipal(holder.getPrincipal())
-                        .addAllRoles(holder.getRolesList());
-            }
-        }
-        return (node.value().hasData() ? message.setData(node.value().getData()) : message).build();
-    }
-
-    static ZnodeAclEntry.Builder aclEntry(ZnodeAcl entry) {
-        return ZnodeAclEntry.newBuilder()
-                .setScheme(entry.getIdentity().getScheme())
-                .setId(entry.getIdentity().getText())
-                .setPermissions(entry.getPermissions());
-    }
-
-    private static ZnodeStatus.Builder status(ZnodeStat stat) {
-        return ZnodeStatus.newBuilder()
-                .setCzxid(stat.getCzxid())
-                .setMzxid(stat.getMzxid())
-                .setPzxid(stat.getPzxid())
-                .setCtimeMs(stat.getCtime())
-                .setMtimeMs(stat.getMtime())
-                .setVersion(stat.getVersion())
-                .setCversion(stat.getCversion())
-                .setAversion(stat.getAversion())
-                .setEphemeralOwner(stat.getEphemeralOwner())
-                .setDataLength(stat.getDataLength())
-                .setNumChildren(stat.getNumChildren());
     }
 }

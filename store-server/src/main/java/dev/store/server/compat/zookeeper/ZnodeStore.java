@@ -29,7 +29,7 @@ final class ZnodeStore {
     ZnodeStore(ServerContext context, ZnodeTree tree) {
         this.context = context;
         this.tree = tree;
-        this.settings = context.settings().zookeeper();
+        this.settings = context.settings().get(ZooKeeperSettings.class);
     }
 
     /** Creates a session that is not stored yet. */

@@ -20,6 +20,7 @@ import dev.store.server.core.auth.MethodPermission;
 import dev.store.server.core.grpc.ServiceMethods;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.read.BulkReads;
+import dev.store.server.settings.ZooKeeperSettings;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.Arrays;
@@ -59,7 +60,7 @@ final class ZnodesService implements BindableService {
         this.context = context;
         this.tree = tree;
         this.port = port;
-        this.namespace = context.settings().zookeeper().namespace();
+        this.namespace = context.settings().get(ZooKeeperSettings.class).namespace();
         this.reads = new BulkReads(context.reads());
     }
 

@@ -57,7 +57,7 @@ public final class ZooKeeperModule implements ServerModule {
 
     @Override
     public void open(ServerContext context, Ports ports) throws IOException {
-        ZooKeeperSettings settings = context.settings().zookeeper();
+        ZooKeeperSettings settings = context.settings().get(ZooKeeperSettings.class);
         ZnodeStore store = new ZnodeStore(context, tree);
         context.everyOnLeader(
                 settings.containerCheckInterval(), "znode reaper", new ZnodeReaper(tree, store, context.clock()));

@@ -5,9 +5,9 @@ import dev.store.api.error.StoreException;
 import dev.store.api.tls.Plaintext;
 import dev.store.api.v1.AccessMode;
 import dev.store.raft.access.AccessTable;
-import dev.store.server.settings.Adapter;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.IdentityProvider;
+import dev.store.server.settings.OptionalPort;
 import dev.store.server.settings.ServerSettings;
 import dev.store.server.settings.TlsMode;
 import java.net.InetSocketAddress;
@@ -57,14 +57,12 @@ public final class NetworkExposure {
         List<String> ports = new ArrayList<>();
         addIfExposed(ports, "client.listen", Optional.of(settings.client().listen()));
         addIfExposed(ports, "raft.listen", Optional.of(settings.raft().listen()));
-        addIfExposed(ports, "http.listen", settings.http().listen());
-        if (settings.adapters().isEnabled(Adapter.ZOOKEEPER)) {
-            addIfExposed(ports, "zookeeper.listen", settings.zookeeper().listen());
+        List<String> udpPorts = new ArrayList<>();
+        for (OptionalPort port : settings.optionalPorts()) {
+            addIfExposed(port.hasUdp() ? udpPorts : ports, port.listenSetting().name(), port.listen());
         }
         List<String> plaintextPorts = settings.tls().mode() == TlsMode.REQUIRE ? List.of() : List.copyOf(ports);
-        if (settings.adapters().isEnabled(Adapter.DNS)) {
-            addIfExposed(ports, "dns.listen", settings.dns().listen());
-        }
+        ports.addAll(udpPorts);
         return new NetworkExposure(ports, plaintextPorts, plaintextUrls(settings), createsAdministrator);
     }
 

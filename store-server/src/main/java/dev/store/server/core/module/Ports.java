@@ -2,6 +2,7 @@ package dev.store.server.core.module;
 
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.http.HttpPort;
+import dev.store.server.core.subscription.Topics;
 
 /**
  * The ports on which a module registers its services and routes. They get that port's limits, error handling and
@@ -9,5 +10,6 @@ import dev.store.server.core.http.HttpPort;
  *
  * @param grpc for gRPC services, of Store's API or of another protocol
  * @param http for protocol adapters, which translate HTTP requests into calls of these services
+ * @param topics for subscriptions on the multiplexed stream
  */
-public record Ports(GrpcPort grpc, HttpPort http) {}
+public record Ports(GrpcPort grpc, HttpPort http, Topics topics) {}

@@ -3,7 +3,6 @@ package dev.store.server.core.module;
 import dev.store.api.v1.MemberRole;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
-import dev.store.server.core.access.Accounts;
 import dev.store.server.core.auth.Authorizer;
 import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.grpc.NodeStatusReporter;
@@ -23,7 +22,6 @@ import java.time.Duration;
  * @param settings the node's settings
  * @param replica the keyspace and the member's Raft state
  * @param authorizer the authorizer
- * @param accounts the users, roles and tokens
  * @param quotas the namespace quotas
  * @param headers builds response headers
  * @param reads reads the keyspace
@@ -38,7 +36,6 @@ public record ServerContext(
         ServerSettings settings,
         Replica replica,
         Authorizer authorizer,
-        Accounts accounts,
         Quotas quotas,
         ResponseHeaders headers,
         Reads reads,

@@ -7,21 +7,28 @@ import dev.store.server.core.records.RecordView;
 import dev.store.server.settings.ServerSettings;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 
 /**
- * A feature of a node: a service such as discovery or locks, or a protocol adapter for another system. The node treats
+ * A running part of a {@link Feature}: a service such as discovery or locks, or a protocol adapter for another system. The node treats
  * all its modules alike, and calls the methods in the order in which they are declared. {@link #stop} and
  * {@link #close} may be called without the earlier methods.
  */
 public interface ServerModule {
-    /** Whether the module runs on this node. A disabled module feeds no view and opens nothing: only {@link #close} is called. */
-    default boolean isEnabled(ServerSettings settings) {
-        return true;
-    }
 
     /** The module's in-memory views. They are fed from the first applied change, before {@link #open} is called. */
     default List<RecordView> views() {
         return List.of();
+    }
+
+    /** Evidence outside the members that this cluster has existed, such as its backup. Asked before an empty node founds one; it may block. */
+    default Optional<String> earlierCluster(ServerSettings settings) {
+        return Optional.empty();
+    }
+
+    /** Whether the module reads the Raft log, whose purged entries must then stay on disk for a while. */
+    default boolean readsLog(ServerSettings settings) {
+        return false;
     }
 
     /**

@@ -10,6 +10,9 @@ import dev.store.raft.v1.ImportCommand;
 
 /** The part of the import service that needs the ZooKeeper adapter. Callers are in the namespace of the tree. */
 public interface ZnodeImports {
+    /** The namespace that holds the tree. */
+    String namespace();
+
     /** Validates the ACLs of a batch, authorizes its service registrations, and returns its command. */
     ImportCommand prepare(Caller caller, ImportBatch batch);
 

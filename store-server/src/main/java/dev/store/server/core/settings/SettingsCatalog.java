@@ -28,4 +28,11 @@ public record SettingsCatalog(List<SettingsSection> sections) {
                 .filter(setting -> setting.name().equals(name))
                 .findFirst();
     }
+
+    /** Whether a flag is boolean, and so may be given without a value. */
+    public boolean isSwitch(String name) {
+        return find(name)
+                .filter(setting -> setting.type().equals(SettingType.SWITCH))
+                .isPresent();
+    }
 }

@@ -2,6 +2,9 @@ package dev.store.server.core.settings;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One section of {@code store.yaml}. The record that holds the section's values declares its settings here, as
@@ -9,10 +12,34 @@ import java.util.List;
  */
 public final class SettingsSection {
     private final String name;
+    private final @Nullable Function<SettingValues, ? extends Record> reader;
     private final List<Setting<?>> settings = new ArrayList<>();
+    private boolean sharedPrefix;
 
+    /** @param reader parses the section's values into its record */
+    public SettingsSection(String name, Function<SettingValues, ? extends Record> reader) {
+        this.name = name;
+        this.reader = reader;
+    }
+
+    /** A section without a record. */
     public SettingsSection(String name) {
         this.name = name;
+        this.reader = null;
+    }
+
+    /** Lets users have environment variables of their own with this section's prefix, such as {@code STORE_BACKUP_DIR}. */
+    public SettingsSection withSharedPrefix() {
+        sharedPrefix = true;
+        return this;
+    }
+
+    public boolean hasSharedPrefix() {
+        return sharedPrefix;
+    }
+
+    public Optional<Record> read(SettingValues values) {
+        return reader == null ? Optional.empty() : Optional.of(reader.apply(values));
     }
 
     /**

@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
  * so that no rollout waits for it. It also reads the proxies' certificates, against which it checks new policies and
  * gateways.
  */
-final class DisabledXds implements ServerModule {
+public final class DisabledXds implements ServerModule {
     private static final String PEER_SERVICE = "store.peer.v1.XdsPeer";
 
     private final GatewayCertificates gatewayCertificates;
     private volatile @Nullable ProxyCertificates certificates;
 
-    DisabledXds(GatewayCertificates gatewayCertificates) {
+    public DisabledXds(GatewayCertificates gatewayCertificates) {
         this.gatewayCertificates = gatewayCertificates;
     }
 

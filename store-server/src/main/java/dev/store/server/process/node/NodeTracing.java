@@ -4,7 +4,6 @@ import dev.store.raft.Replica;
 import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.http.HttpPort;
 import dev.store.server.core.tracing.Tracing;
-import dev.store.server.process.runtime.ServerVersion;
 import dev.store.server.settings.ServerSettings;
 import org.jspecify.annotations.Nullable;
 
@@ -12,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 public final class NodeTracing implements AutoCloseable {
     private final @Nullable Tracing tracing;
 
-    public NodeTracing(ServerSettings settings) {
+    public NodeTracing(ServerSettings settings, String version) {
         tracing = settings.tracing()
                 .endpoint()
                 .map(endpoint -> new Tracing(
-                        endpoint, settings.tracing(), settings.node().name(), ServerVersion.current()))
+                        endpoint, settings.tracing(), settings.node().name(), version))
                 .orElse(null);
     }
 

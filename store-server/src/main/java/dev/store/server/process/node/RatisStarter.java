@@ -26,46 +26,59 @@ import dev.store.raft.storage.RocksStore;
 import dev.store.raft.storage.StorageOptions;
 import dev.store.raft.watch.RingWatchHub;
 import dev.store.raft.watch.WatchOptions;
+import dev.store.server.core.concurrent.NodeThreads;
 import dev.store.server.core.peer.GrpcMembers;
 import dev.store.server.core.records.RecordFeed;
 import dev.store.server.process.runtime.ExitCode;
 import dev.store.server.process.runtime.OutOfMemoryWatchdog;
-import dev.store.server.process.runtime.ServerVersion;
 import dev.store.server.process.runtime.StartFailure;
-import dev.store.server.service.backup.Backups;
 import dev.store.server.settings.InitialMember;
 import dev.store.server.settings.ServerSettings;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 
 /** Assembles a replica from Ratis, RocksDB, the watch hub and the lease keeper. */
-public final class RatisStarter implements ReplicaStarter {
+public final class RatisStarter {
 
     private final DamageHandler fatal;
     private final Executor background;
     private final RecordFeed records;
     private final InstantSource clock;
+    private final String version;
+    private final Supplier<Optional<String>> earlierCluster;
 
     /**
      * Creates the starter.
      *
      * @param fatal called when the node must shut down
-     * @param background deletes compacted history from storage
      * @param records the feed that is started with the replica, and receives every change
-     * @param clock stamps the writes
+     * @param earlierCluster the evidence that this cluster has existed
      */
-    public RatisStarter(DamageHandler fatal, Executor background, RecordFeed records, InstantSource clock) {
+    public RatisStarter(
+            DamageHandler fatal,
+            NodeThreads threads,
+            RecordFeed records,
+            String version,
+            Supplier<Optional<String>> earlierCluster) {
         this.fatal = fatal;
-        this.background = background;
+        this.background = threads.background();
         this.records = records;
-        this.clock = clock;
+        this.clock = threads.retentionClock();
+        this.version = version;
+        this.earlierCluster = earlierCluster;
     }
 
-    @Override
-    public Replica start(ServerSettings settings, GrpcMembers members) {
+    /**
+     * Opens the replica. Throws if its data directory must not be used.
+     *
+     * @param keepsLog whether purged log entries stay on disk for a module that reads them
+     */
+    public Replica start(ServerSettings settings, GrpcMembers members, boolean keepsLog) {
         Path library = settings.node().data().resolve("native");
         CrashLoopGuard inFlight = new CrashLoopGuard(
                 settings.node().data().resolve("applying"), settings.raft().stepOver());
@@ -87,10 +100,10 @@ public final class RatisStarter implements ReplicaStarter {
                 new ReplicaDependencies.Repair(
                         new RocksFormat(library),
                         () -> CallbackPort.open(settings.client().listen(), members)),
-                () -> Backups.evidenceOf(settings.cluster().name(), settings.backup()),
-                ServerVersion.current());
+                earlierCluster,
+                version);
         try {
-            return RatisReplica.open(options(settings), dependencies);
+            return RatisReplica.open(options(settings, keepsLog), dependencies);
         } catch (ReplicaException e) {
             ExitCode code = OutOfMemoryWatchdog.causeOf(e) == null ? ExitCode.of(e) : ExitCode.OUT_OF_MEMORY;
             String message = String.valueOf(e.getMessage());
@@ -124,7 +137,7 @@ public final class RatisStarter implements ReplicaStarter {
         }
     }
 
-    private static ReplicaOptions options(ServerSettings settings) {
+    private static ReplicaOptions options(ServerSettings settings, boolean keepsLog) {
         PeerAddress self = new PeerAddress(
                 settings.node().name(),
                 settings.raft().advertise().toString(),
@@ -144,8 +157,7 @@ public final class RatisStarter implements ReplicaStarter {
                         settings.snapshot().interval(),
                         settings.snapshot().keepLogEntries(),
                         settings.snapshot().keepLogBytes(),
-                        // Any member may become the leader that continues the backup.
-                        settings.backup().isEnabled()),
+                        keepsLog),
                 ReplicaOptions.Batching.DEFAULT,
                 settings.cluster().founding(),
                 settings.cluster().maxFeatureLevel());

@@ -12,6 +12,7 @@ import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.http.HttpPort;
 import dev.store.server.core.memory.MemoryBudget;
 import dev.store.server.core.module.Ports;
+import dev.store.server.core.module.Product;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.quota.Quotas;
@@ -19,12 +20,12 @@ import dev.store.server.core.read.ReadPool;
 import dev.store.server.core.read.Reads;
 import dev.store.server.core.records.RecordFeed;
 import dev.store.server.core.records.Records;
+import dev.store.server.core.subscription.Topics;
 import dev.store.server.service.configuration.ConfigModule;
 import dev.store.server.service.discovery.DiscoveryModule;
 import dev.store.server.service.kv.KvModule;
 import dev.store.server.service.subscription.SubscriptionModule;
 import dev.store.server.service.traffic.TrafficModule;
-import dev.store.server.settings.Adapter;
 import dev.store.server.settings.ServerSettings;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
@@ -41,36 +42,42 @@ import java.util.Set;
  * its own data, threads, quotas and metrics, opens no port and no file, and can be called only through {@link #channel}.
  */
 final class ScratchNode implements AutoCloseable {
-    private static final Set<Class<?>> SERVICES = Set.of(
-            KvModule.class, DiscoveryModule.class, ConfigModule.class, TrafficModule.class, SubscriptionModule.class);
+    private static final Set<Class<?>> SERVICES =
+            Set.of(KvModule.class, DiscoveryModule.class, ConfigModule.class, TrafficModule.class);
 
     private final NodeThreads threads = new NodeThreads();
     private final ReadPool pool = new ReadPool(1, 16);
     private final List<ServerModule> modules = new ArrayList<>();
     private final RecordFeed feed;
     private final Replica replica;
+    private final boolean etcd;
     private final Server server;
     private final ManagedChannel channel;
 
     /** @param real supplies the settings, and the parts that the modules require but no request of the warm-up reaches */
-    ScratchNode(ServerContext real) throws IOException {
+    ScratchNode(Product product, ServerContext real) throws IOException {
         ServerSettings settings = real.settings();
-        for (ServerModule module : BuiltInModules.of(threads, settings)) {
-            if (SERVICES.contains(module.getClass())
-                    || (settings.adapters().isEnabled(Adapter.ETCD) && module instanceof EtcdModule)) {
+        for (ServerModule module : product.modules(settings, threads)) {
+            if (SERVICES.contains(module.getClass())) {
                 modules.add(module);
             } else {
                 module.close();
             }
         }
+        modules.add(new SubscriptionModule());
         feed = new RecordFeed(
                 modules.stream().flatMap(module -> module.views().stream()).toList(), failure -> {});
         replica = new ScratchReplica(feed, threads.background());
         GrpcPort grpc =
                 new GrpcPort(settings.client(), threads.eventLoops(), Limits.REQUEST_BYTES, Authorizer.of(replica));
         ServerContext context = context(real, grpc);
+        etcd = !settings.isDisabled("etcd");
+        if (etcd) {
+            modules.add(new EtcdModule(() -> new Accounts(replica, context.reads(), context.records())));
+        }
+        Ports ports = new Ports(grpc, new HttpPort(grpc, () -> true), new Topics());
         for (ServerModule module : modules) {
-            module.open(context, new Ports(grpc, new HttpPort(grpc, () -> true)));
+            module.open(context, ports);
         }
         String name = InProcessServerBuilder.generateName();
         server = grpc.startInProcess(name);
@@ -91,7 +98,6 @@ final class ScratchNode implements AutoCloseable {
                 settings,
                 replica,
                 grpc.authorizer(),
-                new Accounts(replica, reads, records),
                 quotas,
                 headers,
                 reads,
@@ -108,6 +114,10 @@ final class ScratchNode implements AutoCloseable {
                         null),
                 threads,
                 real.clock());
+    }
+
+    boolean servesEtcd() {
+        return etcd;
     }
 
     Channel channel() {

@@ -6,12 +6,14 @@ import dev.store.raft.Replica;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.Command;
+import dev.store.server.StoreServer;
 import dev.store.server.core.memory.OpenCalls;
+import dev.store.server.core.module.Product;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.peer.v1.MemberGrpc;
 import dev.store.server.core.peer.v1.StandingRequest;
 import dev.store.server.core.records.RecordCommand;
-import dev.store.server.settings.Adapter;
+import dev.store.server.settings.Endpoint;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
@@ -64,6 +66,7 @@ public final class WarmUp implements Runnable {
             .whenMissing(RecordKey.of(RecordKind.ORIGIN))
             .build();
 
+    private final Product product;
     private final ServerContext node;
     private final Replica replica;
     private final String ownPort;
@@ -76,11 +79,17 @@ public final class WarmUp implements Runnable {
     private long startNanos;
     private int round;
 
-    public WarmUp(ServerContext node, String ownPort, OpenCalls openCalls, BooleanSupplier connectionsWait) {
-        this.node = node;
+    public WarmUp(Product product, StoreServer server) {
+        this(product, server, server.grpc().load()::connectionsWait);
+    }
+
+    WarmUp(Product product, StoreServer server, BooleanSupplier connectionsWait) {
+        this.product = product;
+        this.node = server.context();
         this.replica = node.replica();
-        this.ownPort = ownPort;
-        this.openCalls = openCalls;
+        Endpoint listen = node.settings().client().listen();
+        this.ownPort = new Endpoint(listen.isWildcard() ? "127.0.0.1" : listen.host(), server.clientPort()).toString();
+        this.openCalls = server.grpc().calls();
         this.connectionsWait = connectionsWait;
     }
 
@@ -105,9 +114,8 @@ public final class WarmUp implements Runnable {
         if (isBusy()) {
             return 0;
         }
-        try (ScratchNode scratch = new ScratchNode(node)) {
-            WarmUpRequests requests = new WarmUpRequests(
-                    scratch.channel(), node.settings().adapters().isEnabled(Adapter.ETCD));
+        try (ScratchNode scratch = new ScratchNode(product, node)) {
+            WarmUpRequests requests = new WarmUpRequests(scratch.channel(), scratch.servesEtcd());
             int failures = 0;
             while (round < rounds && failures < MAX_FAILURES && !isBusy()) {
                 try {

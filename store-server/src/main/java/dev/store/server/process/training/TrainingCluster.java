@@ -4,7 +4,8 @@ import dev.store.api.internal.FreePorts;
 import dev.store.api.v1.MemberRole;
 import dev.store.server.ServerMain;
 import dev.store.server.StoreServer;
-import dev.store.server.settings.SettingsLoader;
+import dev.store.server.process.Features;
+import dev.store.server.process.node.WarmUp;
 import dev.store.server.settings.SettingsSources;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,9 +40,10 @@ final class TrainingCluster {
         TrainingCluster cluster = new TrainingCluster(Files.createDirectory(directory), FreePorts.take(2 * SIZE));
         for (int i = 0; i < SIZE; i++) {
             cluster.nodes.add(StoreServer.start(
-                    SettingsLoader.load(new SettingsSources(null, Map.of(), cluster.settings(i)))
-                            .settings(),
-                    (reason, cause) -> Runtime.getRuntime().halt(1)));
+                    Features.ALL,
+                    Features.ALL.settings(new SettingsSources(null, Map.of(), cluster.settings(i))),
+                    (reason, cause) -> Runtime.getRuntime().halt(1),
+                    List.of()));
         }
         while (!cluster.nodes.stream().allMatch(node -> node.replica().info().ready())) {
             LockSupport.parkNanos(POLL_NANOS);
@@ -51,7 +53,7 @@ final class TrainingCluster {
 
     /** Runs the beginning of a warm-up. */
     void warmUp() throws IOException, InterruptedException {
-        nodes.get(0).warmUp().run(1);
+        new WarmUp(Features.ALL, nodes.get(0)).run(1);
     }
 
     /** Restarts a follower, and returns its client endpoint. */

@@ -8,6 +8,7 @@ import dev.store.api.v1.SetAccessModeRequest;
 import dev.store.raft.Caller;
 import dev.store.raft.access.BuiltInRoles;
 import dev.store.server.core.access.AccountDraft;
+import dev.store.server.core.access.Accounts;
 import dev.store.server.core.access.ModeChange;
 import dev.store.server.core.access.UserChange;
 import dev.store.server.core.module.ServerContext;
@@ -28,12 +29,14 @@ final class AccessBootstrap implements Runnable {
     private static final String ROOT = "root";
 
     private final ServerContext context;
+    private final Accounts accounts;
     private final RootPassword password;
     private final AtomicBoolean runningOrDone = new AtomicBoolean();
     private final AtomicBoolean warned = new AtomicBoolean();
 
-    AccessBootstrap(ServerContext context, RootPassword password) {
+    AccessBootstrap(ServerContext context, Accounts accounts, RootPassword password) {
         this.context = context;
+        this.accounts = accounts;
         this.password = password;
     }
 
@@ -61,10 +64,9 @@ final class AccessBootstrap implements Runnable {
 
     private CompletableFuture<Void> write() {
         AtomicBoolean first = new AtomicBoolean();
-        return context.accounts()
-                .passwords()
+        return accounts.passwords()
                 .hash(password.text())
-                .thenCompose(hash -> context.accounts().change(JOB, draft -> first.set(plan(draft, hash))))
+                .thenCompose(hash -> accounts.change(JOB, draft -> first.set(plan(draft, hash))))
                 .thenAccept(changed -> {
                     if (first.get()) {
                         record(changed.revision());

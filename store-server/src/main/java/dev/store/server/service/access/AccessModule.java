@@ -2,13 +2,17 @@ package dev.store.server.service.access;
 
 import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.RevokeTokenRequest;
+import dev.store.server.core.access.Accounts;
 import dev.store.server.core.access.ExpiredCredentials;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The server module for access control: the access service, identity providers and access recovery. */
@@ -20,6 +24,18 @@ public final class AccessModule implements ServerModule {
     private static final Duration BOOTSTRAP_POLL_INTERVAL = Duration.ofMillis(250);
 
     private volatile @Nullable IdentityProviders providers;
+    private @Nullable Accounts accounts;
+    private Supplier<CompletableFuture<?>> enforcementCheck = () -> CompletableFuture.completedFuture(null);
+
+    /** The users, roles and tokens. Available once the module is open. */
+    public Accounts accounts() {
+        return Objects.requireNonNull(accounts);
+    }
+
+    /** Sets the check that stored data must pass before access control is enforced. Call it before the node serves requests. */
+    public void checkBeforeEnforcing(Supplier<CompletableFuture<?>> check) {
+        enforcementCheck = check;
+    }
 
     @Override
     public List<String> problems() {
@@ -29,6 +45,8 @@ public final class AccessModule implements ServerModule {
 
     @Override
     public void open(ServerContext context, Ports ports) {
+        accounts = new Accounts(context.replica(), context.reads(), context.records());
+        accounts.checkBeforeEnforcing(() -> enforcementCheck.get());
         DenialCounter denials = new DenialCounter(System::nanoTime);
         context.authorizer().add(denials);
         IdentityProviders external =
@@ -37,22 +55,26 @@ public final class AccessModule implements ServerModule {
         context.authorizer().add(external);
         external.refreshKeys();
         context.threads().every(KEY_REFRESH_INTERVAL, "identity provider key refresh", external::refreshKeys);
-        context.threads().every(RECOVERY_POLL_INTERVAL, "access recovery", new AccessRecovery(context));
+        context.threads().every(RECOVERY_POLL_INTERVAL, "access recovery", new AccessRecovery(context, accounts()));
         startCredentialExpiry(context);
         context.settings()
                 .access()
                 .rootPassword()
                 .ifPresent(password -> context.threads()
-                        .every(BOOTSTRAP_POLL_INTERVAL, "access bootstrap", new AccessBootstrap(context, password)));
+                        .every(
+                                BOOTSTRAP_POLL_INTERVAL,
+                                "access bootstrap",
+                                new AccessBootstrap(context, accounts(), password)));
         ports.grpc()
                 .add(new AccessService(
                         context,
+                        accounts(),
                         new PermissionQueries(context.authorizer(), context.headers()),
                         denials,
                         new OidcLogins(external.oidcClients(), context.headers())));
     }
 
-    private static void startCredentialExpiry(ServerContext context) {
+    private void startCredentialExpiry(ServerContext context) {
         ObjLongConsumer<String> audit = (token, revision) -> context.authorizer()
                 .recordAdminAction(
                         ExpiredCredentials.JOB,
@@ -60,7 +82,7 @@ public final class AccessModule implements ServerModule {
                         RevokeTokenRequest.newBuilder().setName(token).build(),
                         revision);
         ExpiredCredentials expired = new ExpiredCredentials(
-                context.accounts(), context.replica(), context.clock(), ExpiredCredentials.KEPT_TOKENS, audit);
+                accounts(), context.replica(), context.clock(), ExpiredCredentials.KEPT_TOKENS, audit);
         context.threads().every(ExpiredCredentials.INTERVAL, "credential expiry", () -> {
             var _ = expired.run(System.currentTimeMillis());
         });

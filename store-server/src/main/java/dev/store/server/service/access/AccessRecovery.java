@@ -6,6 +6,7 @@ import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.CreateTokenRequest;
 import dev.store.raft.Caller;
 import dev.store.raft.access.BuiltInRoles;
+import dev.store.server.core.access.Accounts;
 import dev.store.server.core.access.RecoveryToken;
 import dev.store.server.core.module.ServerContext;
 import java.io.IOException;
@@ -28,14 +29,16 @@ final class AccessRecovery implements Runnable {
     private static final Caller JOB = Caller.job("recovery");
 
     private final ServerContext context;
+    private final Accounts accounts;
     private final Path directory;
     private final AtomicBoolean running = new AtomicBoolean();
 
     /** Whether the failure of the current request has been logged. */
     private volatile boolean warned;
 
-    AccessRecovery(ServerContext context) {
+    AccessRecovery(ServerContext context, Accounts accounts) {
         this.context = context;
+        this.accounts = accounts;
         this.directory = context.settings().node().data();
     }
 
@@ -65,8 +68,7 @@ final class AccessRecovery implements Runnable {
 
     private CompletableFuture<Void> issue() {
         RecoveryToken token = new RecoveryToken(context.settings().node().name());
-        return context.accounts()
-                .change(JOB, token)
+        return accounts.change(JOB, token)
                 .thenAcceptAsync(
                         changed -> {
                             record(token, changed.revision());

@@ -73,9 +73,14 @@ final class AccessService implements BindableService {
     private final OidcLogins oidc;
     private final String tls;
 
-    AccessService(ServerContext context, PermissionQueries permissionQueries, DenialCounter denials, OidcLogins oidc) {
+    AccessService(
+            ServerContext context,
+            Accounts accounts,
+            PermissionQueries permissionQueries,
+            DenialCounter denials,
+            OidcLogins oidc) {
         this.oidc = oidc;
-        this.accounts = context.accounts();
+        this.accounts = accounts;
         this.authorizer = context.authorizer();
         this.headers = context.headers();
         this.permissionQueries = permissionQueries;

@@ -15,7 +15,7 @@ public final class AuditModule implements ServerModule {
 
     @Override
     public void open(ServerContext context, Ports ports) {
-        AuditSettings settings = context.settings().audit();
+        AuditSettings settings = context.settings().get(AuditSettings.class);
         settings.file().ifPresent(file -> {
             DenialLimiter limiter = new DenialLimiter(settings.maxSizeBytes(), System::nanoTime);
             AdminActionArchive archive = new AdminActionArchive(file, settings.maxSizeBytes(), settings.files());
@@ -26,24 +26,15 @@ public final class AuditModule implements ServerModule {
             Auditor auditor = new Auditor(opened, limiter, settings.changes());
             context.authorizer().add(auditor);
             context.authorizer().record(auditor);
-            recordOverride(
-                    context, "node.insecure-network", context.settings().node().insecureNetwork());
-            recordOverride(
-                    context,
-                    "backup.insecure-unencrypted",
-                    context.settings().backup().insecureUnencrypted());
+            for (String setting : context.settings().insecureOverrides()) {
+                context.authorizer()
+                        .recordAdminAction(
+                                Caller.job("settings"),
+                                "start",
+                                Option.newBuilder().setName(setting).build(),
+                                0);
+            }
         });
-    }
-
-    private static void recordOverride(ServerContext context, String setting, boolean isSet) {
-        if (isSet) {
-            context.authorizer()
-                    .recordAdminAction(
-                            Caller.job("settings"),
-                            "start",
-                            Option.newBuilder().setName(setting).build(),
-                            0);
-        }
     }
 
     @Override

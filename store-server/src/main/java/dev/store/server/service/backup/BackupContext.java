@@ -13,7 +13,7 @@ record BackupContext(
     private static final Duration RETRY = Duration.ofSeconds(2);
 
     BackupSettings settings() {
-        return node.backup();
+        return node.get(BackupSettings.class);
     }
 
     Archive archive(String history) {

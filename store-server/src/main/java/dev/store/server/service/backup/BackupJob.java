@@ -12,6 +12,7 @@ import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.v1.BackupManifest;
 import dev.store.raft.v1.BackupPosition;
+import dev.store.server.settings.BackupSettings;
 import dev.store.server.settings.ServerSettings;
 import java.io.IOException;
 import java.time.Duration;
@@ -108,8 +109,9 @@ final class BackupJob {
                                 : failure);
             }
             if (!stopping) {
-                LockSupport.parkNanos(
-                        Math.min(pause.toNanos(), settings.backup().interval().toNanos()));
+                LockSupport.parkNanos(Math.min(
+                        pause.toNanos(),
+                        settings.get(BackupSettings.class).interval().toNanos()));
             }
         }
     }
@@ -120,7 +122,8 @@ final class BackupJob {
                 && replica.isLeader()
                 && replica.info().ready()
                 && replica.backupSource().founding().isFinal()) {
-            others.requireSharedKey(new Envelope(settings.backup().keyFile()).fingerprints());
+            others.requireSharedKey(
+                    new Envelope(settings.get(BackupSettings.class).keyFile()).fingerprints());
             archiver = new Archiver(context(), new Term());
             voterCheck = null;
             status.roleChanged();
@@ -156,14 +159,16 @@ final class BackupJob {
                 voterCheck = new VoterCheck(context());
             }
             voterCheck.run(leader.get(), replica.info().appliedIndex());
-            voterCheckAtNanos = BackupClock.SYSTEM.after(settings.backup().interval());
+            voterCheckAtNanos =
+                    BackupClock.SYSTEM.after(settings.get(BackupSettings.class).interval());
         }
     }
 
     /** Opening a target can fail, for example until its CA file exists. */
     private BackupContext context() {
         if (context == null) {
-            context = new BackupContext(settings, Target.of(settings.backup()), position, status, BackupClock.SYSTEM);
+            context = new BackupContext(
+                    settings, Target.of(settings.get(BackupSettings.class)), position, status, BackupClock.SYSTEM);
         }
         return context;
     }

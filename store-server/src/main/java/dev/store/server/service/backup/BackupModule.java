@@ -5,6 +5,8 @@ import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
+import dev.store.server.settings.BackupSettings;
+import dev.store.server.settings.ServerSettings;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -14,6 +16,17 @@ import org.jspecify.annotations.Nullable;
 public final class BackupModule implements ServerModule {
 
     private volatile @Nullable BackupService service;
+
+    @Override
+    public Optional<String> earlierCluster(ServerSettings settings) {
+        return Backups.evidenceOf(settings.cluster().name(), settings.get(BackupSettings.class));
+    }
+
+    /** Any member may become the leader that continues the backup. */
+    @Override
+    public boolean readsLog(ServerSettings settings) {
+        return settings.get(BackupSettings.class).isEnabled();
+    }
 
     @Override
     public void open(ServerContext context, Ports ports) {

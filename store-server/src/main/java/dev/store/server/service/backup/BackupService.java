@@ -14,6 +14,7 @@ import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.peer.v1.BackupPeerGrpc;
 import dev.store.server.core.peer.v1.BackupPositionRequest;
+import dev.store.server.settings.BackupSettings;
 import dev.store.server.settings.ServerSettings;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -38,13 +39,13 @@ final class BackupService extends BackupPeerGrpc.BackupPeerImplBase implements B
     BackupService(ServerContext context) {
         ServerSettings settings = context.settings();
         this.context = context;
-        this.position =
-                new PositionFile(settings.node().data(), settings.backup().target());
-        this.status = new BackupStatus(settings.backup(), BackupClock.SYSTEM);
+        this.position = new PositionFile(
+                settings.node().data(), settings.get(BackupSettings.class).target());
+        this.status = new BackupStatus(settings.get(BackupSettings.class), BackupClock.SYSTEM);
         this.others = new OtherVoters(context.replica(), context.members());
-        this.drill = settings.backup().isEnabled()
+        this.drill = settings.get(BackupSettings.class).isEnabled()
                 && Files.exists(settings.node().data().resolve(PositionFile.DRILL));
-        this.job = settings.backup().isEnabled() && !drill
+        this.job = settings.get(BackupSettings.class).isEnabled() && !drill
                 ? new BackupJob(context.replica(), settings, status, position, others)
                 : null;
     }
@@ -116,8 +117,10 @@ final class BackupService extends BackupPeerGrpc.BackupPeerImplBase implements B
                 () -> context.reads().pool().submit(() -> {
                     try {
                         return status.published().toBuilder()
-                                .addAllKeys(
-                                        new Envelope(context.settings().backup().keyFile()).fingerprints())
+                                .addAllKeys(new Envelope(context.settings()
+                                                .get(BackupSettings.class)
+                                                .keyFile())
+                                        .fingerprints())
                                 .build();
                     } catch (IOException e) {
                         throw new StoreException(ErrorCode.BACKUP_FAILED, Failures.describe(e));

@@ -3,6 +3,7 @@ package dev.store.server.service.configuration;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigSubscribeRequest;
+import dev.store.api.v1.SubscriptionCommand;
 import dev.store.server.core.concurrent.RetentionClock;
 import dev.store.server.core.grpc.ResponseHeaders;
 import dev.store.server.core.metrics.MetricsCollector;
@@ -13,9 +14,9 @@ import dev.store.server.core.records.ContentRule;
 import dev.store.server.core.records.ContentTrees;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.Records;
-import dev.store.server.core.regions.CopiedData;
 import dev.store.server.core.regions.RegionView;
 import dev.store.server.core.subscription.Topic;
+import dev.store.server.service.access.AccessModule;
 import dev.store.server.service.configuration.format.ContentParser;
 import dev.store.server.service.configuration.format.JsonCache;
 import dev.store.server.service.configuration.plan.PlanService;
@@ -29,7 +30,6 @@ import dev.store.server.service.configuration.publish.ReferenceAudit;
 import dev.store.server.service.configuration.publish.StoredContentCheck;
 import dev.store.server.service.configuration.publish.VersionExpiry;
 import dev.store.server.service.configuration.reference.References;
-import dev.store.server.service.configuration.regions.CopiedConfiguration;
 import dev.store.server.service.configuration.request.ConfigPermissions;
 import dev.store.server.service.configuration.request.EntryName;
 import dev.store.server.service.configuration.retention.RetentionJob;
@@ -47,6 +47,7 @@ import dev.store.server.service.configuration.subscription.SharedResolutions;
 import dev.store.server.service.configuration.subscription.SubscriberContext;
 import dev.store.server.service.configuration.subscription.Subscriptions;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -64,21 +65,28 @@ public final class ConfigModule implements ServerModule {
     private final ConfigView view = new ConfigView(subscriptions);
     private final KeyringView keyring = new KeyringView();
     private final OpenRequests openRequests = new OpenRequests();
-    private final List<ContentRule> rules;
+    private final List<ContentRule> rules = new ArrayList<>();
+    private final AccessModule access;
     private final RegionView regions;
-    private @Nullable CopiedData copies;
+    private @Nullable ConfigContext shared;
     private volatile @Nullable KeyManager keys;
-    private @Nullable Topic<ConfigSubscribeRequest> topic;
     private @Nullable AutoAbort autoAbort;
     private @Nullable RetentionJob retention;
     private @Nullable PlanService plans;
 
-    /**
-     * @param rules extra validation for the content of particular groups
-     */
-    public ConfigModule(List<ContentRule> rules, RegionView regions) {
+    public ConfigModule(RegionView regions, AccessModule access) {
         this.regions = regions;
-        this.rules = List.copyOf(rules);
+        this.access = access;
+    }
+
+    /** Adds the validation of a group whose content another feature interprets. Call it before the module opens. */
+    public void addRule(ContentRule rule) {
+        rules.add(rule);
+    }
+
+    /** What the calls of this module share. Available once the module is open. */
+    public ConfigContext context() {
+        return Objects.requireNonNull(shared);
     }
 
     /** Returns this module's content parser, for other modules to use. */
@@ -103,7 +111,7 @@ public final class ConfigModule implements ServerModule {
         Secrets secrets = new Secrets(manager, serverContext.authorizer());
 
         ConfigContext context = context(serverContext, validator, secrets);
-        copies = new CopiedConfiguration(context, serverContext, regions);
+        shared = context;
         autoAbort = new AutoAbort(context);
         subscriptions.onRejection(autoAbort::rejected);
         RetentionClock clock = serverContext.threads().retentionClock();
@@ -135,7 +143,7 @@ public final class ConfigModule implements ServerModule {
         ResponseHeaders headers = serverContext.headers();
         Records records = serverContext.records();
         StoredContentCheck stored = new StoredContentCheck(context, rules);
-        serverContext.accounts().checkBeforeEnforcing(stored::requireEnforceable);
+        access.checkBeforeEnforcing(stored::requireEnforceable);
         serverContext
                 .statusReporter()
                 .reportDataProblems(
@@ -182,11 +190,18 @@ public final class ConfigModule implements ServerModule {
         ports.grpc().addInternal(rolloutStatus);
         ports.grpc().add(new ReviewService(context));
         // A multiplexed stream is stopped as a whole, by its own module.
-        topic = new Topic<>(
-                ConfigGrpc.getSubscribeMethod(),
-                ConfigPermissions.SUBSCRIBE,
-                (caller, request, stream) ->
-                        new ConfigDelivery(subscribers, caller, request.getStart(), stream, () -> {}));
+        ports.topics()
+                .add(
+                        SubscriptionCommand.CommandCase.CONFIG,
+                        new Topic<>(
+                                command -> ConfigSubscribeRequest.newBuilder()
+                                        .setStart(command.getConfig())
+                                        .build(),
+                                request -> request.getStart().getNamespace(),
+                                ConfigGrpc.getSubscribeMethod(),
+                                ConfigPermissions.SUBSCRIBE,
+                                (caller, request, stream) ->
+                                        new ConfigDelivery(subscribers, caller, request.getStart(), stream, () -> {})));
     }
 
     private PlanService openPlans(ServerContext serverContext, ConfigContext context) {
@@ -194,16 +209,6 @@ public final class ConfigModule implements ServerModule {
         serverContext.threads().every(Duration.ofSeconds(10), "plan-expiry", opened::expire);
         plans = opened;
         return opened;
-    }
-
-    /** The configuration part of imports and exports. Available once the module is open. */
-    public CopiedData copies() {
-        return Objects.requireNonNull(copies);
-    }
-
-    /** The subscriptions to configuration. Available once the module is open. */
-    public Topic<ConfigSubscribeRequest> topic() {
-        return Objects.requireNonNull(topic);
     }
 
     @Override

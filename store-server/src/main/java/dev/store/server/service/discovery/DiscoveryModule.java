@@ -4,6 +4,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.SubscriptionCommand;
 import dev.store.api.v1.WatchServicesRequest;
 import dev.store.server.core.concurrent.HostResolver;
 import dev.store.server.core.concurrent.NodeThreads;
@@ -17,7 +18,6 @@ import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.InstanceWriter;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ServiceDirectory;
-import dev.store.server.core.regions.CopiedData;
 import dev.store.server.core.regions.CopyProgress;
 import dev.store.server.core.regions.FailoverTargets;
 import dev.store.server.core.regions.RegionView;
@@ -25,7 +25,6 @@ import dev.store.server.core.subscription.Topic;
 import dev.store.server.service.discovery.check.ActiveChecks;
 import dev.store.server.service.discovery.check.AliasChecks;
 import dev.store.server.service.discovery.check.CheckProber;
-import dev.store.server.service.discovery.regions.CopiedServices;
 import dev.store.server.service.discovery.regions.FailoverController;
 import dev.store.server.service.discovery.regions.FailoverPolicies;
 import dev.store.server.service.discovery.registry.Heartbeats;
@@ -54,17 +53,25 @@ public final class DiscoveryModule implements ServerModule {
 
     private final RegionView regions;
     private final CopyProgress progress;
-    private final CopiedServices copies;
 
-    public DiscoveryModule(RegionView regions, CopyProgress progress) {
-        this.regions = regions;
-        this.progress = progress;
-        this.copies = new CopiedServices(view, regions);
+    /** @param region the name of this cluster in links with other regions; empty if it has none */
+    public DiscoveryModule(String region) {
+        this.regions = new RegionView(region);
+        this.progress = new CopyProgress(regions, System::nanoTime, System::currentTimeMillis);
     }
 
-    /** The services part of imports and exports. */
-    public CopiedData copies() {
-        return copies;
+    /** The links to other regions, and what is copied from them. */
+    public RegionView regions() {
+        return regions;
+    }
+
+    /** How current the copies from other regions are. */
+    public CopyProgress progress() {
+        return progress;
+    }
+
+    public ServiceView view() {
+        return view;
     }
 
     /** A read-only view of services and instances for other modules. */
@@ -79,7 +86,7 @@ public final class DiscoveryModule implements ServerModule {
 
     @Override
     public List<RecordView> views() {
-        return List.of(view);
+        return List.of(view, regions);
     }
 
     @Override
@@ -87,7 +94,7 @@ public final class DiscoveryModule implements ServerModule {
         ServiceRegistry registry = new ServiceRegistry(context.replica(), context.records(), view);
         writer = new RegistryWriter(registry);
         ActiveCheckValidator checks =
-                new ActiveCheckValidator(context.settings().checks());
+                new ActiveCheckValidator(context.settings().get(ChecksSettings.class));
 
         startJobs(context, registry);
         DiscoveryService service = new DiscoveryService(
@@ -101,6 +108,15 @@ public final class DiscoveryModule implements ServerModule {
                 view, watchSources(context), context.threads().watches());
         view.follow(opened);
         watches = opened;
+        ports.topics()
+                .add(
+                        SubscriptionCommand.CommandCase.SERVICES,
+                        new Topic<>(
+                                SubscriptionCommand::getServices,
+                                WatchServicesRequest::getNamespace,
+                                DiscoveryGrpc.getWatchServicesMethod(),
+                                ServiceWatches.PERMISSION,
+                                opened::open));
         ports.http().add(new ScrapeTargets(known())).add(new AutoscalingRoute(known()));
         ports.grpc().add(service.bound(opened, context.threads().watches()));
     }
@@ -119,14 +135,6 @@ public final class DiscoveryModule implements ServerModule {
                 },
                 (caller, service) -> DiscoveryService.mayRead(context.authorizer(), caller, service),
                 regions);
-    }
-
-    /** The subscriptions to services. Available once the module is open. */
-    public Topic<WatchServicesRequest> topic() {
-        return new Topic<>(
-                DiscoveryGrpc.getWatchServicesMethod(),
-                ServiceWatches.PERMISSION,
-                Objects.requireNonNull(watches)::open);
     }
 
     private void startJobs(ServerContext context, ServiceRegistry registry) {
@@ -149,7 +157,7 @@ public final class DiscoveryModule implements ServerModule {
                 () -> failover.run(context.replica().term(), System.nanoTime()));
         threads.every(Duration.ofSeconds(1), "outputs", registry::writeLateOutputs);
         threads.every(Duration.ofSeconds(1), "instance cache", () -> view.trimCache(System.nanoTime()));
-        ChecksSettings checks = context.settings().checks();
+        ChecksSettings checks = context.settings().get(ChecksSettings.class);
         if (checks.enabled()) {
             CheckProber prober = new CheckProber(checks.allowed(), threads.eventLoops(), names);
             ActiveChecks active =

@@ -99,7 +99,7 @@ final class ImportService implements BindableService {
     }
 
     private Caller within(Caller caller, ImportScope scope) {
-        return scope.hasZnode() ? caller.in(context.settings().zookeeper().namespace()) : caller;
+        return scope.hasZnode() ? caller.in(znodes.get().namespace()) : caller;
     }
 
     private static ImportScope scope(ListZnodesRequest request) {

@@ -5,6 +5,8 @@ import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
+import dev.store.server.service.maintenance.compaction.AutoCompaction;
+import dev.store.server.settings.HistorySettings;
 import java.util.List;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -12,16 +14,21 @@ import org.jspecify.annotations.Nullable;
 
 /** The server module for cluster membership and maintenance. */
 public final class MaintenanceModule implements ServerModule {
-    private final Supplier<BackupControl> backup;
+    private Supplier<BackupControl> backup = () -> BackupControl.NONE;
     private volatile @Nullable FailoverHeadroom headroom;
     private volatile Supplier<List<String>> refusals = List::of;
 
-    public MaintenanceModule(Supplier<BackupControl> backup) {
-        this.backup = backup;
+    /** Connects the continuous backup. Call it before the module opens. */
+    public void serveBackup(Supplier<BackupControl> control) {
+        backup = control;
     }
 
     @Override
     public void open(ServerContext context, Ports ports) {
+        HistorySettings retention = context.settings().history();
+        AutoCompaction compaction = new AutoCompaction(
+                context.replica(), retention, context.clock(), context.threads().retentionClock()::millis);
+        context.threads().every(retention.checkInterval(), "compaction", compaction::run);
         MemberStatusCollector statusCollector =
                 new MemberStatusCollector(context.replica(), context.members(), context.statusReporter());
         RequestHistory history = new RequestHistory();

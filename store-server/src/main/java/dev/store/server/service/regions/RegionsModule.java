@@ -19,12 +19,13 @@ import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.read.ReadPool;
-import dev.store.server.core.records.RecordView;
-import dev.store.server.core.records.ServiceDirectory;
 import dev.store.server.core.regions.CopiedData;
-import dev.store.server.core.regions.CopyProgress;
 import dev.store.server.core.regions.ImportId;
 import dev.store.server.core.regions.RegionView;
+import dev.store.server.service.configuration.ConfigModule;
+import dev.store.server.service.configuration.regions.CopiedConfiguration;
+import dev.store.server.service.discovery.DiscoveryModule;
+import dev.store.server.service.discovery.regions.CopiedServices;
 import io.grpc.ServerServiceDefinition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,9 +42,9 @@ public final class RegionsModule implements ServerModule {
     private static final Duration CREDENTIAL_CHECK_INTERVAL = Duration.ofSeconds(5);
 
     private final RegionView regions;
-    private final CopyProgress progress;
-    private final ServiceDirectory services;
-    private final Supplier<Map<ImportId.Part, CopiedData>> parts;
+
+    private final DiscoveryModule discovery;
+    private final ConfigModule configuration;
 
     // An operator's call waits for another region, and an export must not wait for it.
     private final ReadPool operators = new ReadPool(4, 32);
@@ -56,28 +56,22 @@ public final class RegionsModule implements ServerModule {
     private @Nullable CredentialCheck credentials;
     private volatile List<String> setUpProblems = List.of();
 
-    /** @param parts is called when the modules that own the data are open */
-    public RegionsModule(
-            RegionView regions,
-            CopyProgress progress,
-            ServiceDirectory services,
-            Supplier<Map<ImportId.Part, CopiedData>> parts) {
-        this.regions = regions;
-        this.progress = progress;
-        this.services = services;
-        this.parts = parts;
-    }
-
-    @Override
-    public List<RecordView> views() {
-        return List.of(regions);
+    public RegionsModule(DiscoveryModule discovery, ConfigModule configuration) {
+        this.regions = discovery.regions();
+        this.discovery = discovery;
+        this.configuration = configuration;
     }
 
     @Override
     public void open(ServerContext server, Ports ports) {
-        RegionContext context = new RegionContext(server, regions, progress, parts.get());
+        Map<ImportId.Part, CopiedData> parts = Map.of(
+                ImportId.Part.SERVICES,
+                new CopiedServices(discovery.view(), regions),
+                ImportId.Part.CONFIGURATION,
+                new CopiedConfiguration(configuration.context(), server, regions));
+        RegionContext context = new RegionContext(server, regions, discovery.progress(), parts);
         SourceClients sources = new SourceClients(server.settings().cluster().linkCredentials());
-        RegionReport opened = new RegionReport(context, services);
+        RegionReport opened = new RegionReport(context, discovery.known());
         report = opened;
         imports = new Imports(context, sources);
         server.threads().every(Imports.INTERVAL, "imports", imports::tick);

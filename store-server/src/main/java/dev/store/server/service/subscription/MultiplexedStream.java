@@ -6,7 +6,6 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessMode;
-import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.SubscribeRequest;
 import dev.store.api.v1.SubscriptionCommand;
 import dev.store.api.v1.SubscriptionError;
@@ -21,6 +20,7 @@ import dev.store.server.core.subscription.SubscribedClients;
 import dev.store.server.core.subscription.Subscriber;
 import dev.store.server.core.subscription.Subscription;
 import dev.store.server.core.subscription.Topic;
+import dev.store.server.core.subscription.Topics;
 import io.grpc.stub.ServerCallStreamObserver;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -217,28 +217,8 @@ final class MultiplexedStream extends RequestStream<SubscribeRequest, UpdateFram
 
     /** Returns false if the command must be repeated after this member has caught up. */
     private boolean execute(SubscriptionCommand command) {
-        Topics topics = shared.topics();
         return switch (command.getCommandCase()) {
-            case SERVICES ->
-                open(
-                        command,
-                        topics.services(),
-                        command.getServices(),
-                        command.getServices().getNamespace());
-            case TRAFFIC ->
-                open(
-                        command,
-                        topics.traffic(),
-                        command.getTraffic(),
-                        command.getTraffic().getNamespace());
-            case CONFIG ->
-                open(
-                        command,
-                        topics.config(),
-                        ConfigSubscribeRequest.newBuilder()
-                                .setStart(command.getConfig())
-                                .build(),
-                        command.getConfig().getNamespace());
+            case SERVICES, TRAFFIC, CONFIG -> open(command);
             case ACK, CANCEL -> {
                 update(command);
                 yield true;
@@ -248,28 +228,34 @@ final class MultiplexedStream extends RequestStream<SubscribeRequest, UpdateFram
         };
     }
 
-    private <Q> boolean open(SubscriptionCommand command, Topic<Q> topic, Q request, String namespace) {
+    private boolean open(SubscriptionCommand command) {
         if (slots.containsKey(command.getId())) {
             throw invalid("id: " + command.getId() + " (expected: an id that no subscription of this stream has)");
         }
         Slot slot = new Slot(command);
         try {
             requireAtMostLimit("subscriptions on this stream", slots.size() + 1);
-            Caller subscriber = caller.in(namespace);
-            slot.namespace = subscriber.namespace();
-            if (!authorize(subscriber, topic, request)) {
-                return false;
-            }
-            Subscription opened = topic.factory().open(subscriber, request, slot);
-            slot.subscription = opened;
-            int bytes = opened.sizeBytes();
-            shared.memory().reserveSubscription(bytes);
-            slot.reservedBytes = bytes;
-            slots.put(slot.id, slot);
-            slot.enqueue();
+            return start(slot, shared.topics().of(command), command);
         } catch (RuntimeException e) {
             end(slot, e);
+            return true;
         }
+    }
+
+    private <Q> boolean start(Slot slot, Topic<Q> topic, SubscriptionCommand command) {
+        Q request = topic.request().apply(command);
+        Caller subscriber = caller.in(topic.namespace().apply(request));
+        slot.namespace = subscriber.namespace();
+        if (!authorize(subscriber, topic, request)) {
+            return false;
+        }
+        Subscription opened = topic.factory().open(subscriber, request, slot);
+        slot.subscription = opened;
+        int bytes = opened.sizeBytes();
+        shared.memory().reserveSubscription(bytes);
+        slot.reservedBytes = bytes;
+        slots.put(slot.id, slot);
+        slot.enqueue();
         return true;
     }
 

@@ -19,29 +19,19 @@ import io.grpc.MethodDescriptor;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 
 /** The server module for {@code store.v1.Subscriptions}. */
 public final class SubscriptionModule implements ServerModule {
     private static final Metadata.Key<String> USER_AGENT =
             Metadata.Key.of("user-agent", Metadata.ASCII_STRING_MARSHALLER);
     private static final int USER_AGENT_CHARACTERS = 100;
-
-    private final Supplier<Topics> topics;
-    private final SubscribedClients clients;
     private final Set<MultiplexedStream> streams = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
-
-    /** @param topics called after the modules that provide them have been opened */
-    public SubscriptionModule(Supplier<Topics> topics, SubscribedClients clients) {
-        this.topics = topics;
-        this.clients = clients;
-    }
 
     @Override
     public void open(ServerContext context, Ports ports) {
         MultiplexedStream.Dependencies shared = new MultiplexedStream.Dependencies(
-                topics.get(),
+                ports.topics(),
                 context.authorizer(),
                 ports.grpc().calls(),
                 context.threads().watches(),
@@ -58,8 +48,9 @@ public final class SubscriptionModule implements ServerModule {
                         .openWithHeaders(
                                 method,
                                 MethodPermission.anyPermission(),
-                                headers -> (caller, call) ->
-                                        start(new MultiplexedStream(call, caller, userAgent(headers), shared)))
+                                headers -> (caller, call) -> start(
+                                        new MultiplexedStream(call, caller, userAgent(headers), shared),
+                                        ports.topics().clients()))
                         .as(WorkClass.SUBSCRIPTION)
                         .bound());
     }
@@ -69,7 +60,7 @@ public final class SubscriptionModule implements ServerModule {
         return agent.substring(0, Math.min(agent.length(), USER_AGENT_CHARACTERS));
     }
 
-    private MultiplexedStream start(MultiplexedStream stream) {
+    private MultiplexedStream start(MultiplexedStream stream, SubscribedClients clients) {
         stream.start();
         streams.add(stream);
         clients.add(stream);

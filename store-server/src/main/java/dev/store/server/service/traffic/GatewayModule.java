@@ -1,5 +1,6 @@
 package dev.store.server.service.traffic;
 
+import dev.store.server.core.gateway.GatewayCertificates;
 import dev.store.server.core.gateway.GatewayParser;
 import dev.store.server.core.gateway.GatewayView;
 import dev.store.server.core.module.Ports;
@@ -15,14 +16,20 @@ public final class GatewayModule implements ServerModule {
 
     private final GatewayParser parser;
     private final GatewayView gateways;
+    private final GatewayCertificates certificates;
     private final TrafficPolicies policies;
     private final ServiceDirectory services;
 
     /** Creates the module from the views that it shares with other modules. */
     public GatewayModule(
-            GatewayParser parser, GatewayView gateways, TrafficPolicies policies, ServiceDirectory services) {
+            GatewayParser parser,
+            GatewayView gateways,
+            GatewayCertificates certificates,
+            TrafficPolicies policies,
+            ServiceDirectory services) {
         this.parser = parser;
         this.gateways = gateways;
+        this.certificates = certificates;
         this.policies = policies;
         this.services = services;
     }
@@ -35,5 +42,13 @@ public final class GatewayModule implements ServerModule {
     @Override
     public void open(ServerContext context, Ports ports) {
         ports.grpc().add(new GatewayService(parser, gateways, policies, services, context).bound());
+    }
+
+    public GatewayView gateways() {
+        return gateways;
+    }
+
+    public GatewayCertificates certificates() {
+        return certificates;
     }
 }

@@ -1,15 +1,13 @@
 package dev.store.server.service.traffic;
 
 import dev.store.api.error.StoreException;
-import dev.store.api.v1.TrafficWatchRequest;
+import dev.store.api.v1.SubscriptionCommand;
 import dev.store.server.core.metrics.MetricsCollector;
 import dev.store.server.core.module.Ports;
 import dev.store.server.core.module.ServerContext;
 import dev.store.server.core.module.ServerModule;
 import dev.store.server.core.records.RecordView;
 import dev.store.server.core.records.ServiceDirectory;
-import dev.store.server.core.subscription.SubscribedClients;
-import dev.store.server.core.subscription.Topic;
 import dev.store.server.core.traffic.PolicyParser;
 import dev.store.server.core.traffic.PolicyView;
 import java.util.List;
@@ -21,9 +19,7 @@ public final class TrafficModule implements ServerModule {
     private final PolicyParser parser;
     private final PolicyView policies;
     private final ServiceDirectory services;
-    private final SubscribedClients clients;
     private volatile @Nullable PolicyWatches watches;
-    private @Nullable Topic<TrafficWatchRequest> topic;
 
     /**
      * Creates the module.
@@ -31,11 +27,8 @@ public final class TrafficModule implements ServerModule {
      * @param parser parses policies
      * @param policies the view of all policies, which other modules share
      * @param services the known services
-     * @param clients the clients that subscribe on this member
      */
-    public TrafficModule(
-            PolicyParser parser, PolicyView policies, ServiceDirectory services, SubscribedClients clients) {
-        this.clients = clients;
+    public TrafficModule(PolicyParser parser, PolicyView policies, ServiceDirectory services) {
         this.parser = parser;
         this.policies = policies;
         this.services = services;
@@ -56,7 +49,7 @@ public final class TrafficModule implements ServerModule {
                 context.settings().tls().proxies().verifiesInstances());
         PolicyWatches opened = new PolicyWatches(policies, context);
         policies.listen(opened);
-        SubscriberSurvey survey = new SubscriberSurvey(clients, policies, context);
+        SubscriberSurvey survey = new SubscriberSurvey(ports.topics().clients(), policies, context);
         TrafficService service = new TrafficService(
                 policies,
                 context.records(),
@@ -66,14 +59,14 @@ public final class TrafficModule implements ServerModule {
                 survey,
                 context.threads().watches());
         watches = opened;
-        topic = service.topic();
+        ports.topics().add(SubscriptionCommand.CommandCase.TRAFFIC, service.topic());
         ports.grpc().add(service.bound());
         ports.grpc().addInternal(survey);
     }
 
-    /** The subscriptions to traffic policies. Available once the module is open. */
-    public Topic<TrafficWatchRequest> topic() {
-        return Objects.requireNonNull(topic);
+    /** The view of all policies. */
+    public PolicyView policies() {
+        return policies;
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.SubscriptionCommand;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficExplainResponse;
 import dev.store.api.v1.TrafficGetRequest;
@@ -109,7 +110,12 @@ final class TrafficService {
     }
 
     Topic<TrafficWatchRequest> topic() {
-        return new Topic<>(TrafficGrpc.getWatchMethod(), WATCH, this::watch);
+        return new Topic<>(
+                SubscriptionCommand::getTraffic,
+                TrafficWatchRequest::getNamespace,
+                TrafficGrpc.getWatchMethod(),
+                WATCH,
+                this::watch);
     }
 
     private PolicyWatch watch(Caller caller, TrafficWatchRequest request, Subscriber subscriber) {

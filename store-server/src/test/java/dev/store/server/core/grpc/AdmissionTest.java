@@ -16,10 +16,9 @@ import dev.store.server.core.tls.NodeTls;
 import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.PeerSettings;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestProduct;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.health.v1.HealthCheckRequest;
@@ -31,7 +30,6 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -140,11 +138,7 @@ class AdmissionTest {
     private static @Nullable NodeTls tls(Path directory) {
         TestCa ca = new TestCa(directory, "ca");
         ca.write("n1", "CN=n1", List.of("n1.member.store"));
-        return NodeTls.open(
-                SettingsLoader.load(new SettingsSources(null, Map.of(), ca.settings("n1", "require")))
-                        .settings()
-                        .tls(),
-                "n1");
+        return NodeTls.open(TestProduct.settings(ca.settings("n1", "require")).tls(), "n1");
     }
 
     @Test

@@ -11,10 +11,9 @@ import dev.store.server.core.grpc.GrpcPort;
 import dev.store.server.core.tls.NodeTls;
 import dev.store.server.settings.ClientSettings;
 import dev.store.server.settings.Endpoint;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.EventLoops;
 import dev.store.server.testing.TestCa;
+import dev.store.server.testing.TestProduct;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -77,11 +76,7 @@ class EncryptedHttpPortTest {
         flags.put("tls.provider", provider);
         Names names = new Names();
         try (EventLoops loops = new EventLoops();
-                NodeTls tls = NodeTls.open(
-                        SettingsLoader.load(new SettingsSources(null, Map.of(), flags))
-                                .settings()
-                                .tls(),
-                        "n1");
+                NodeTls tls = NodeTls.open(TestProduct.settings(flags).tls(), "n1");
                 HttpServer server = new HttpPort(
                                 new GrpcPort(settings, loops.group(), 1 << 20, Authorizer.open())
                                         .check(names)

@@ -3,7 +3,7 @@ package dev.store.server.core.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.released.ReleasedLists;
-import dev.store.server.settings.ServerSettings;
+import dev.store.server.testing.TestProduct;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class ReleasedSettingsTest {
     @Test
     void everyReleasedSettingIsStillReadInTheSameWay() {
-        Set<String> now = ServerSettings.CATALOG.settings().stream()
+        Set<String> now = TestProduct.PRODUCT.catalog().settings().stream()
                 .map(setting -> setting.name() + " " + setting.type().label() + " " + setting.environmentName())
                 .collect(Collectors.toSet());
 
@@ -21,7 +21,7 @@ class ReleasedSettingsTest {
 
     @Test
     void everyReleasedSettingKeepsItsDefault() {
-        Set<String> now = ServerSettings.CATALOG.settings().stream()
+        Set<String> now = TestProduct.PRODUCT.catalog().settings().stream()
                 .map(setting -> setting.name() + " = '" + setting.defaultText() + "'")
                 .collect(Collectors.toSet());
 

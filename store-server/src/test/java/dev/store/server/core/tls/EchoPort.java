@@ -1,9 +1,8 @@
 package dev.store.server.core.tls;
 
 import dev.store.server.core.admission.Lane;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.EventLoops;
+import dev.store.server.testing.TestProduct;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -45,11 +44,7 @@ final class EchoPort implements AutoCloseable {
     private final Channel listener;
 
     EchoPort(Map<String, String> settings) {
-        tls = Objects.requireNonNull(NodeTls.open(
-                SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
-                        .settings()
-                        .tls(),
-                "n1"));
+        tls = Objects.requireNonNull(NodeTls.open(TestProduct.settings(settings).tls(), "n1"));
         listener = new ServerBootstrap()
                 .group(loops.group())
                 .channel(NioServerSocketChannel.class)

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.store.server.settings.ProxyTlsSettings;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
 import dev.store.server.settings.TlsSettings;
 import dev.store.server.testing.TestCa;
+import dev.store.server.testing.TestProduct;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -49,9 +48,7 @@ class ProxyCertificatesTest {
     private TlsSettings settings() {
         Map<String, String> settings = ca.settings("node", "require");
         settings.put("tls.proxy-certificates", directory.resolve("proxies").toString());
-        return SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
-                .settings()
-                .tls();
+        return TestProduct.settings(settings).tls();
     }
 
     private ProxyCertificates open() {
@@ -148,9 +145,7 @@ class ProxyCertificatesTest {
         settings.put("tls.proxy-certificates", directory.resolve("proxies").toString());
         settings.put("tls.revocations", directory.resolve("revoked.crl").toString());
         return Objects.requireNonNull(
-                ProxyCertificates.open(SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
-                        .settings()
-                        .tls()));
+                ProxyCertificates.open(TestProduct.settings(settings).tls()));
     }
 
     @Test
@@ -179,10 +174,7 @@ class ProxyCertificatesTest {
     }
 
     private static ProxyTlsSettings proxySettings(Map<String, String> settings) {
-        return SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
-                .settings()
-                .tls()
-                .proxies();
+        return TestProduct.settings(settings).tls().proxies();
     }
 
     @Test

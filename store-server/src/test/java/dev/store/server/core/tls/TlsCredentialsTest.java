@@ -3,10 +3,9 @@ package dev.store.server.core.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
 import dev.store.server.settings.TlsSettings;
 import dev.store.server.testing.TestCa;
+import dev.store.server.testing.TestProduct;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -50,13 +49,7 @@ class TlsCredentialsTest {
 
     static TlsCredentials read(Map<String, String> settings) {
         return TlsCredentials.of(
-                CredentialFiles.read(
-                        SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
-                                .settings()
-                                .tls(),
-                        Map.of()),
-                "n1.member.store",
-                Instant.now());
+                CredentialFiles.read(TestProduct.settings(settings).tls(), Map.of()), "n1.member.store", Instant.now());
     }
 
     private AbstractThrowableAssert<?, ?> refusal() {
@@ -154,9 +147,7 @@ class TlsCredentialsTest {
     @Test
     void anExpiredOrFutureCertificateThatIsPutInPlaceIsReported() throws Exception {
         Instant now = Instant.now();
-        TlsSettings tls = SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
-                .settings()
-                .tls();
+        TlsSettings tls = TestProduct.settings(settings).tls();
         try (NodeTls node = Objects.requireNonNull(NodeTls.open(tls, "n1"))) {
             write("n1", n1().notBefore(now.minus(Duration.ofDays(9))).notAfter(now.minus(Duration.ofDays(2))));
             node.reload();
@@ -205,9 +196,7 @@ class TlsCredentialsTest {
                 .write("n2", "CN=n2", List.of("n2.member.store"))
                 .getCertificate();
         X509Certificate[] chain = {forged};
-        TlsSettings tls = SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
-                .settings()
-                .tls();
+        TlsSettings tls = TestProduct.settings(settings).tls();
         try (NodeTls node =
                 Objects.requireNonNull(NodeTls.open(tls, "n1", Map.of("spire", directory.resolve("spire.crt"))))) {
             assertThat(node.isMember(TlsConnectionsTest.session(read().chain().get(0))))

@@ -7,11 +7,11 @@ import dev.store.server.core.peer.GrpcMembers;
 import dev.store.server.core.tls.NodeTls;
 import dev.store.server.settings.Endpoint;
 import dev.store.server.settings.PeerSettings;
-import dev.store.server.settings.SettingsLoader;
 import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.EventLoops;
 import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestProduct;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -45,7 +45,7 @@ class CallbackPortTest {
     private static @Nullable NodeTls tls(TestCa ca, String name, String mode) {
         ca.write(name, "CN=" + name, List.of(name + ".member.store"));
         SettingsSources sources = new SettingsSources(null, Map.of(), ca.settings(name, mode));
-        return NodeTls.open(SettingsLoader.load(sources).settings().tls(), name);
+        return NodeTls.open(TestProduct.PRODUCT.settings(sources).tls(), name);
     }
 
     private static GrpcMembers members(EventLoops loops, String name, @Nullable NodeTls tls) {

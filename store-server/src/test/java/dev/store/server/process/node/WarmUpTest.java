@@ -11,15 +11,11 @@ import dev.store.api.v1.WatchServicesRequest;
 import dev.store.api.v1.WatchServicesResponse;
 import dev.store.raft.ReplicaInfo;
 import dev.store.server.StoreServer;
-import dev.store.server.core.memory.OpenCalls;
-import dev.store.server.core.module.ServerContext;
-import dev.store.server.core.module.ServerModule;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
+import dev.store.server.testing.TestProduct;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -30,7 +26,6 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -93,7 +88,8 @@ class WarmUpTest {
                 watches.get(i).next();
             }
 
-            assertThat(node.server().warmUp().run(ROUNDS)).isZero();
+            assertThat(new WarmUp(TestProduct.PRODUCT, node.server()).run(ROUNDS))
+                    .isZero();
         }
     }
 
@@ -111,15 +107,10 @@ class WarmUpTest {
                 "",
                 "dns.listen",
                 "");
-        CompletableFuture<ServerContext> node = new CompletableFuture<>();
-        ServerModule capture = (context, ports) -> node.complete(context);
-        try (StoreServer server = StoreServer.start(
-                SettingsLoader.load(new SettingsSources(null, Map.of(), flags)).settings(),
-                (reason, cause) -> {},
-                List.of(capture))) {
+        try (StoreServer server = TestProduct.start(flags, (reason, cause) -> {})) {
             TestCluster.await("the node", () -> server.replica().info().ready());
             AtomicInteger polls = new AtomicInteger();
-            WarmUp warmUp = new WarmUp(node.get(), endpoint, OpenCalls.ofHeap(), () -> {
+            WarmUp warmUp = new WarmUp(TestProduct.PRODUCT, server, () -> {
                 if (polls.incrementAndGet() == 3) {
                     Thread.currentThread().interrupt();
                 }
@@ -136,7 +127,7 @@ class WarmUpTest {
     private static void assertWarmsUp(Node node) throws IOException, InterruptedException {
         ReplicaInfo before = node.server().replica().info();
 
-        assertThat(node.server().warmUp().run(ROUNDS)).isGreaterThanOrEqualTo(ROUNDS);
+        assertThat(new WarmUp(TestProduct.PRODUCT, node.server()).run(ROUNDS)).isGreaterThanOrEqualTo(ROUNDS);
 
         TestCluster.await(
                 "an entry for each round",

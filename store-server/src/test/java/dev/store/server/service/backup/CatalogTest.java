@@ -32,7 +32,7 @@ class CatalogTest {
 
     private static List<String> obsolete(Coverage coverage, long horizonMs, int keep) {
         BackupSettings settings = SimulatedBackup.settings(Map.of("backup.keep-snapshots", "" + keep))
-                .backup();
+                .get(BackupSettings.class);
         return Retention.of(coverage, settings, settings.retention().minusMillis(coverage.endedMs() - horizonMs))
                 .obsolete();
     }

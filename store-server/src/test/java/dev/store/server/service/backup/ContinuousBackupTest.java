@@ -11,9 +11,9 @@ import dev.store.raft.BackupSource;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.seeds.Cases;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
+import dev.store.server.settings.BackupSettings;
 import dev.store.server.testing.TestCluster;
+import dev.store.server.testing.TestProduct;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -61,12 +61,7 @@ class ContinuousBackupTest {
     }
 
     private Backups backups() {
-        return Backups.open(
-                SettingsLoader.load(new SettingsSources(null, Map.of(), settings))
-                        .settings()
-                        .backup(),
-                false,
-                warning -> {});
+        return Backups.open(TestProduct.settings(settings).get(BackupSettings.class), false, warning -> {});
     }
 
     private List<Backups.Summary> windows() {

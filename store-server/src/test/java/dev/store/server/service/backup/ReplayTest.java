@@ -21,8 +21,8 @@ import dev.store.raft.v1.Command;
 import dev.store.raft.v1.ExpireLeases;
 import dev.store.raft.v1.GrantLease;
 import dev.store.raft.v1.LeaseDeadline;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
+import dev.store.server.settings.BackupSettings;
+import dev.store.server.testing.TestProduct;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,9 +83,7 @@ class ReplayTest {
 
     private Backups backups() {
         return Backups.open(
-                SettingsLoader.load(new SettingsSources(null, Map.of(), Map.of("backup.target", target.toString())))
-                        .settings()
-                        .backup(),
+                TestProduct.settings(Map.of("backup.target", target.toString())).get(BackupSettings.class),
                 false,
                 warnings::add);
     }

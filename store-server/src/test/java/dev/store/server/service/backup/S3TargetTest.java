@@ -7,9 +7,8 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.store.server.service.backup.MockEndpoint.Reply;
 import dev.store.server.settings.BackupSettings;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
 import dev.store.server.testing.Fuzz;
+import dev.store.server.testing.TestProduct;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -212,10 +211,7 @@ class S3TargetTest {
                 style,
                 "backup." + name,
                 value);
-        return SettingsLoader.load(new SettingsSources(null, Map.of(), flags))
-                .settings()
-                .backup()
-                .s3();
+        return TestProduct.settings(flags).get(BackupSettings.class).s3();
     }
 
     /** Only computes the URLs. */

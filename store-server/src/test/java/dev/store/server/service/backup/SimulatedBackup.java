@@ -10,9 +10,9 @@ import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.v1.BackupManifest;
 import dev.store.raft.v1.Command;
+import dev.store.server.settings.BackupSettings;
 import dev.store.server.settings.ServerSettings;
-import dev.store.server.settings.SettingsLoader;
-import dev.store.server.settings.SettingsSources;
+import dev.store.server.testing.TestProduct;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ final class SimulatedBackup implements AutoCloseable {
                     settings,
                     target,
                     new PositionFile(Files.createDirectory(directory.resolve("n" + i)), "s3"),
-                    new BackupStatus(settings.backup(), time),
+                    new BackupStatus(settings.get(BackupSettings.class), time),
                     time));
         }
         write();
@@ -84,7 +84,7 @@ final class SimulatedBackup implements AutoCloseable {
         Map<String, String> all = new HashMap<>(Map.of(
                 "backup.target", "s3://bucket", "backup.s3-credentials-file", "unused", "backup.interval", "4s"));
         all.putAll(flags);
-        return SettingsLoader.load(new SettingsSources(null, Map.of(), all)).settings();
+        return TestProduct.settings(all);
     }
 
     /** A cluster with another history, which has this one as its parent and uploads to the same target. */
@@ -154,7 +154,7 @@ final class SimulatedBackup implements AutoCloseable {
     /** Lets the members work for some intervals, as {@link BackupJob} does. */
     void run(int intervals) {
         for (int i = 0; i < intervals; i++) {
-            time.pause(settings.backup().interval());
+            time.pause(settings.get(BackupSettings.class).interval());
             try {
                 archiver.run();
             } catch (IOException e) {
@@ -195,7 +195,11 @@ final class SimulatedBackup implements AutoCloseable {
 
     Backups backups() {
         return new Backups(
-                settings.backup(), target, new Envelope(settings.backup().keyFile()), time, warnings::add);
+                settings.get(BackupSettings.class),
+                target,
+                new Envelope(settings.get(BackupSettings.class).keyFile()),
+                time,
+                warnings::add);
     }
 
     static Moment at(long timeMs) {

@@ -57,7 +57,7 @@ public final class LocalLockState {
     }
 
     ConsulSettings settings() {
-        return context.settings().consul();
+        return context.settings().get(ConsulSettings.class);
     }
 
     /** The keys of a prefix that have a delay key. The scan is skipped for a caller whose deletion will be refused. */

@@ -19,6 +19,7 @@ import dev.store.server.core.peer.v1.HasMasterKeyResponse;
 import dev.store.server.core.peer.v1.KeyringPeerGrpc;
 import dev.store.server.core.records.RecordCommand;
 import dev.store.server.service.configuration.request.EntryName;
+import dev.store.server.settings.SecretsSettings;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,14 +57,15 @@ public final class KeyManager extends KeyringPeerGrpc.KeyringPeerImplBase {
     public KeyManager(ServerContext context, KeyringView view) {
         this.context = context;
         this.view = view;
-        this.masters = new MasterKeys(context.settings().secrets().keyFile());
+        this.masters =
+                new MasterKeys(context.settings().get(SecretsSettings.class).keyFile());
         this.unwrapped = Keyring.unwrap(view.stored(), masters.keys());
     }
 
     /** Starts to follow the key file. */
     public void start() {
         context.threads().every(RELOAD_INTERVAL, "master-keys", () -> {
-            if (context.settings().secrets().keyFile().isPresent()) {
+            if (context.settings().get(SecretsSettings.class).keyFile().isPresent()) {
                 var _ = reload();
             }
             logNewProblems();
