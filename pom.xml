@@ -20,7 +20,6 @@
   <modules>
     <module>static-checks.xml</module>
     <module>store-api</module>
-    <module>store-server/adapter-protos</module>
     <module>store-raft</module>
     <module>store-server</module>
     <module>store-cli</module>

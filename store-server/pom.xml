@@ -10,289 +10,47 @@
     <version>0.4.0</version>
   </parent>
 
-  <artifactId>store-server</artifactId>
-  <name>store-server</name>
-  <description>The server process: settings, services and protocol adapters</description>
+  <artifactId>store-server-parent</artifactId>
+  <packaging>pom</packaging>
+  <name>store-server-parent</name>
+  <description>The modules of the server, and what their tests share</description>
+
+  <modules>
+    <module>kernel</module>
+    <module>keys</module>
+    <module>discovery</module>
+    <module>configuration</module>
+    <module>mesh</module>
+    <module>regions</module>
+    <module>backup</module>
+    <module>events</module>
+    <module>adapters/protos</module>
+    <module>adapters/etcd</module>
+    <module>adapters/consul</module>
+    <module>adapters/zookeeper</module>
+    <module>adapters/eureka</module>
+    <module>adapters/dns</module>
+    <module>node</module>
+  </modules>
 
   <properties>
-    <test.heap>-Xms2g -Xmx2g</test.heap>
-    <console.path>dev/store/server/console/web</console.path>
-    <!-- The groups of the console's libraries. Their files are unpacked into this jar, so their jars stay off the class path. -->
-    <console.groups>org.mvnpm,org.webjars</console.groups>
+    <test.heap>-Xms1g -Xmx2g</test.heap>
+    <!-- Compiled with the tests of each module. It cannot be a module, because it needs the kernel, whose tests need it. -->
+    <test.support>${root}/store-server/test-support</test.support>
   </properties>
 
-  <dependencies>
-    <dependency>
-      <groupId>dev.store</groupId>
-      <artifactId>store-raft</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.store</groupId>
-      <artifactId>store-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>dev.store</groupId>
-      <artifactId>store-adapter-protos</artifactId>
-      <version>${project.version}</version>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-netty</artifactId>
-    </dependency>
-    <!-- BoringSSL, for tls.provider. Only for Linux, because each platform adds over 1 MB to the packages. -->
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-classes</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-boringssl-static</artifactId>
-      <classifier>linux-x86_64</classifier>
-      <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.netty</groupId>
-      <artifactId>netty-tcnative-boringssl-static</artifactId>
-      <classifier>linux-aarch_64</classifier>
-      <scope>runtime</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <!-- Lets TLS keys be reloaded at run time. -->
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-util</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-services</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-inprocess</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.linecorp.armeria</groupId>
-      <artifactId>armeria</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.snakeyaml</groupId>
-      <artifactId>snakeyaml-engine</artifactId>
-    </dependency>
-    <!-- For the contents of configuration entries: JSON, TOML, schemas, search and diff. -->
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-core</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.core</groupId>
-      <artifactId>jackson-databind</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>tools.jackson.dataformat</groupId>
-      <artifactId>jackson-dataformat-toml</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.networknt</groupId>
-      <artifactId>json-schema-validator</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.ethlo.time</groupId>
-      <artifactId>itu</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>com.google.re2j</groupId>
-      <artifactId>re2j</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.github.java-diff-utils</groupId>
-      <artifactId>java-diff-utils</artifactId>
-    </dependency>
-    <!-- DNS message encoding. -->
-    <dependency>
-      <groupId>dnsjava</groupId>
-      <artifactId>dnsjava</artifactId>
-    </dependency>
-    <!-- Passwords: Argon2id. -->
-    <dependency>
-      <groupId>org.bouncycastle</groupId>
-      <artifactId>bcprov-jdk18on</artifactId>
-    </dependency>
-    <!-- Verifies JWTs from external issuers. -->
-    <dependency>
-      <groupId>com.nimbusds</groupId>
-      <artifactId>nimbus-jose-jwt</artifactId>
-    </dependency>
-    <!-- Encrypts secret entries. -->
-    <dependency>
-      <groupId>com.google.crypto.tink</groupId>
-      <artifactId>tink</artifactId>
-    </dependency>
-    <!-- Signs the requests of a backup to S3. -->
-    <dependency>
-      <groupId>com.github.davidmoten</groupId>
-      <artifactId>aws-lightweight-client-java</artifactId>
-    </dependency>
-    <!-- Role credentials and Amazon's endpoints, over the JDK's HTTP client. -->
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>sts</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>software.amazon.awssdk</groupId>
-      <artifactId>url-connection-client</artifactId>
-    </dependency>
-    <!-- The client side of OpenID Connect, for sign-in. -->
-    <dependency>
-      <groupId>com.nimbusds</groupId>
-      <artifactId>oauth2-oidc-sdk</artifactId>
-    </dependency>
-    <!-- The Prometheus text format of /metrics. -->
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-instrumentation-jvm</artifactId>
-    </dependency>
-    <!-- Exports traces. -->
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-exporter-otlp</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.opentelemetry</groupId>
-      <artifactId>opentelemetry-exporter-sender-jdk</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>ch.qos.logback</groupId>
-      <artifactId>logback-classic</artifactId>
-    </dependency>
-    <!-- The web console's libraries: Lit, CodeMirror and uPlot, with everything that they import. Their own dependencies are
-         version ranges, so they are excluded and listed here. console/package.json has the same versions, for the type check.
-         These are the newest versions that Maven has; npm can have newer ones. -->
-    <dependency>
-      <groupId>org.mvnpm</groupId><artifactId>lit</artifactId><version>3.3.3</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm</groupId><artifactId>lit-element</artifactId><version>4.2.2</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm</groupId><artifactId>lit-html</artifactId><version>3.3.3</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.lit</groupId><artifactId>reactive-element</artifactId><version>2.1.2</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>commands</artifactId><version>6.10.3</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>lang-json</artifactId><version>6.0.2</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>lang-yaml</artifactId><version>6.1.3</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>language</artifactId><version>6.12.3</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>lint</artifactId><version>6.9.5</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>search</artifactId><version>6.6.0</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>state</artifactId><version>6.6.0</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.codemirror</groupId><artifactId>view</artifactId><version>6.41.0</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.lezer</groupId><artifactId>common</artifactId><version>1.5.1</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.lezer</groupId><artifactId>highlight</artifactId><version>1.2.3</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.lezer</groupId><artifactId>json</artifactId><version>1.0.3</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.lezer</groupId><artifactId>lr</artifactId><version>1.4.8</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.lezer</groupId><artifactId>yaml</artifactId><version>1.0.4</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm.at.marijn</groupId><artifactId>find-cluster-break</artifactId><version>1.0.2</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm</groupId><artifactId>crelt</artifactId><version>1.0.6</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm</groupId><artifactId>style-mod</artifactId><version>4.1.3</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.mvnpm</groupId><artifactId>w3c-keyname</artifactId><version>2.2.8</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-    <dependency>
-      <groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version><scope>runtime</scope>
-      <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-    </dependency>
-  </dependencies>
-
   <build>
-    <resources>
-      <resource>
-        <directory>src/main/resources</directory>
-        <filtering>true</filtering>
-      </resource>
-      <resource>
-        <directory>${root}/console/src</directory>
-        <targetPath>${console.path}</targetPath>
-      </resource>
-    </resources>
+    <testResources>
+      <testResource>
+        <directory>src/test/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>${test.support}/resources</directory>
+      </testResource>
+      <testResource>
+        <directory>${root}/tests/support/resources</directory>
+      </testResource>
+    </testResources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -301,6 +59,9 @@
           <execution>
             <id>default-testCompile</id>
             <configuration>
+              <compileSourceRoots combine.children="append">
+                <root>${test.support}/java</root>
+              </compileSourceRoots>
               <annotationProcessorPaths combine.children="append">
                 <path>
                   <groupId>org.openjdk.jmh</groupId>
@@ -308,119 +69,6 @@
                   <version>${jmh.version}</version>
                 </path>
               </annotationProcessorPaths>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>io.github.ascopes</groupId>
-        <artifactId>protobuf-maven-plugin</artifactId>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>console-libraries</id>
-            <phase>generate-resources</phase>
-            <goals>
-              <goal>unpack-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeGroupIds>${console.groups}</includeGroupIds>
-              <includes>**/*.js,**/*.css,**/LICENSE</includes>
-              <excludes>**/development/**,**/node/**,**/test/**,**/decorators/**,**/*.config.js,**/*.cjs.js,**/*.iife*.js</excludes>
-              <outputDirectory>${project.build.outputDirectory}/${console.path}/lib</outputDirectory>
-              <fileMappers>
-                <!-- META-INF/resources/_static/[at/SCOPE/]NAME/VERSION/FILE becomes NAME/FILE. -->
-                <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.RegExpFileMapper">
-                  <pattern>^META-INF/resources/[^/]+/(?:at/[^/]+/)?([^/]+)/[^/]+/</pattern>
-                  <replacement>$1/</replacement>
-                </fileMapper>
-              </fileMappers>
-            </configuration>
-          </execution>
-          <!-- store-testing runs the server from this class path in builds that stop before the package phase. -->
-          <execution>
-            <id>runtime-classpath</id>
-            <phase>compile</phase>
-            <goals>
-              <goal>build-classpath</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <excludeGroupIds>${console.groups}</excludeGroupIds>
-              <outputFile>${project.build.directory}/runtime-classpath.txt</outputFile>
-            </configuration>
-          </execution>
-          <execution>
-            <id>dist</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <excludeGroupIds>${console.groups}</excludeGroupIds>
-              <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
-              <overWriteSnapshots>true</overWriteSnapshots>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <executions>
-          <!-- Writes the commit to version.properties. It comes from git or from `git archive`; -Dstore.commit=ID overrides it. -->
-          <execution>
-            <id>commit</id>
-            <phase>process-resources</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <!-- The explicit directory keeps git from reporting a repository that merely contains these sources. -->
-                <exec executable="sh" dir="${project.basedir}/.." outputproperty="store.commit" failifexecutionfails="false">
-                  <arg value="-c"/>
-                  <arg value="git --git-dir=.git rev-parse --short=12 HEAD 2>/dev/null || grep -soE '^[0-9a-f]{12}' .mvn/archive-commit || true"/>
-                </exec>
-                <replaceregexp file="${project.build.outputDirectory}/dev/store/server/process/runtime/version.properties" match="commit=.*" replace="commit=${store.commit}"/>
-              </target>
-            </configuration>
-          </execution>
-          <!-- Delete the jars of earlier builds, so that no other version stays on the class path. -->
-          <execution>
-            <id>clean-dist</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <delete dir="${project.build.directory}/dist/lib"/>
-              </target>
-            </configuration>
-          </execution>
-          <execution>
-            <id>dist</id>
-            <phase>package</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target>
-                <java sourcefile="${project.basedir}/../store-dist/src/build/TrimJars.java" fork="true" failonerror="true">
-                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
-                  <arg file="${project.build.directory}/dist/lib"/>
-                </java>
-                <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/dist/lib"/>
-                <!-- Hands the finished jars to bin/store. -->
-                <exec executable="bash" dir="${project.basedir}/.." failonerror="true" failifexecutionfails="false">
-                  <arg line="bin/build --record ${project.artifactId} ${maven.build.timestamp}"/>
-                </exec>
-              </target>
             </configuration>
           </execution>
         </executions>
@@ -439,13 +87,6 @@
         </property>
       </activation>
       <dependencies>
-        <!-- The OTLP messages that a trace collector receives. -->
-        <dependency>
-          <groupId>io.opentelemetry.proto</groupId>
-          <artifactId>opentelemetry-proto</artifactId>
-          <version>${opentelemetry.proto.version}</version>
-          <scope>test</scope>
-        </dependency>
         <!-- Creates test certificates. -->
         <dependency>
           <groupId>io.netty</groupId>
@@ -481,48 +122,11 @@
             </exclusion>
           </exclusions>
         </dependency>
-        <!-- An xDS client for tests. -->
-        <dependency>
-          <groupId>io.grpc</groupId>
-          <artifactId>grpc-xds</artifactId>
-          <scope>test</scope>
-        </dependency>
-        <!-- Envoy's complete API with its field constraints, for tests. It is far too large for the server, which implements a
-             subset. -->
-        <dependency>
-          <groupId>io.envoyproxy.controlplane</groupId>
-          <artifactId>api</artifactId>
-          <version>${envoy-api.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>*</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
-        </dependency>
         <!-- Benchmarks of package-private classes are next to their tests. `bin/bench micro` runs them. -->
         <dependency>
           <groupId>org.openjdk.jmh</groupId>
           <artifactId>jmh-core</artifactId>
           <scope>test</scope>
-        </dependency>
-        <!-- For tests that the build's rules reject violations. Its XPath library is excluded, because it would replace the JDK's. -->
-        <dependency>
-          <groupId>com.puppycrawl.tools</groupId>
-          <artifactId>checkstyle</artifactId>
-          <version>${checkstyle.version}</version>
-          <scope>test</scope>
-          <exclusions>
-            <exclusion>
-              <groupId>net.sf.saxon</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-            <exclusion>
-              <groupId>org.reflections</groupId>
-              <artifactId>*</artifactId>
-            </exclusion>
-          </exclusions>
         </dependency>
       </dependencies>
     </profile>

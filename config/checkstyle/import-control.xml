@@ -122,7 +122,7 @@
     <allow pkg="dev.store.seeds"/>
     <allow pkg="dev.store.cli"/>
     <!-- The generated messages of etcd, for `store migrate`. -->
-    <allow pkg="dev.store.server.compat.etcd.v3"/>
+    <allow pkg="dev.store.server.etcd.v3"/>
     <allow pkg="dev.store.api"/>
     <disallow pkg="dev.store"/>
     <!-- Only tests may use Netty, to start a server like a real member. -->

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
-/** A proxy for {@code dev.store.server.process.EmbeddedNode}, which lives in the server's class loader. Thread-safe. */
+/** A proxy for {@code dev.store.server.node.EmbeddedNode}, which lives in the server's class loader. Thread-safe. */
 final class IsolatedNode {
     private final String name;
     private final Object node;
@@ -18,7 +18,7 @@ final class IsolatedNode {
         this.name = name;
         Map<String, String> copy = new LinkedHashMap<>(settings);
         ClassLoader loader = ServerRuntime.get().loader();
-        this.node = join(submit(() -> loader.loadClass("dev.store.server.process.EmbeddedNode")
+        this.node = join(submit(() -> loader.loadClass("dev.store.server.node.EmbeddedNode")
                 .getConstructor(Map.class)
                 .newInstance(copy)));
     }

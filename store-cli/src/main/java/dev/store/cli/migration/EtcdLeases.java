@@ -1,7 +1,7 @@
 package dev.store.cli.migration;
 
 import dev.store.api.Limits;
-import dev.store.server.compat.etcd.v3.LeaseTimeToLiveResponse;
+import dev.store.server.etcd.v3.LeaseTimeToLiveResponse;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -29,7 +29,7 @@ class TrainingIT {
         try (ExternalCommand training =
                 new ExternalCommand(java, directory, Map.of("STORE_NODE_DATA", data.toString()))) {
             assertThat(training.run(
-                                    "dev.store.server.process.training.Training",
+                                    "dev.store.server.node.training.Training",
                                     directory.resolve("training").toString())
                             .output())
                     .contains("trained");

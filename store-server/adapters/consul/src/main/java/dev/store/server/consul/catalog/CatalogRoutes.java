@@ -1,0 +1,302 @@
+package dev.store.server.consul.catalog;
+
+import com.google.common.collect.Lists;
+import dev.store.api.v1.InstanceState;
+import dev.store.server.consul.filter.ConsulFilter;
+import dev.store.server.consul.filter.FilterType;
+import dev.store.server.consul.model.CatalogNode;
+import dev.store.server.consul.model.ConsulCheckJson;
+import dev.store.server.consul.model.ConsulInstanceJson;
+import dev.store.server.consul.protocol.ConsulException;
+import dev.store.server.consul.protocol.ConsulJson;
+import dev.store.server.consul.protocol.ConsulResponse;
+import dev.store.server.consul.request.BlockingQueries;
+import dev.store.server.consul.request.ConsulRequest;
+import dev.store.server.consul.request.ConsulRoutes;
+import dev.store.server.consul.request.ServiceReads;
+import dev.store.server.discovery.directory.Instances;
+import dev.store.server.kernel.admission.WorkClass;
+import dev.store.server.kernel.collections.ConcatenatedList;
+import dev.store.server.kernel.collections.LazyLists;
+import dev.store.server.kernel.http.JsonChunks;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.NullNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The routes below {@code /v1/catalog/} and {@code /v1/health/}. They show all instances, whichever interface
+ * registered them.
+ */
+public final class CatalogRoutes {
+    private static final List<String> STATES =
+            List.of("any", "passing", "warning", "critical", "unknown", "maintenance");
+
+    /** A node can be named by a prefix of its id that is at least this long. */
+    private static final int ID_PREFIX_MIN = 2;
+
+    private final InstanceListCache listCache = new InstanceListCache();
+
+    public void add(ConsulRoutes routes) {
+        routes.get("catalog/services", CatalogRoutes::names)
+                .get("catalog/nodes", CatalogRoutes::nodes)
+                .get(
+                        "catalog/service/",
+                        request -> service(request, "catalog", FilterType.ROW, ConsulInstanceJson::catalogService))
+                .get(
+                        "catalog/connect/",
+                        request ->
+                                service(request, "catalog/connect", FilterType.ROW, ConsulInstanceJson::catalogService))
+                .get("catalog/node/", request -> node(request, false))
+                .get("catalog/node-services/", request -> node(request, true))
+                .put("catalog/register", CatalogWrites::register)
+                .put("catalog/deregister", CatalogWrites::deregister)
+                .as(WorkClass.ADMINISTRATION)
+                .get(
+                        "health/service/",
+                        request -> service(request, "health", FilterType.HEALTH, ConsulInstanceJson::health))
+                .get(
+                        "health/connect/",
+                        request -> service(request, "health/connect", FilterType.HEALTH, ConsulInstanceJson::health))
+                .get("health/checks/", CatalogRoutes::checksOfService)
+                .get("health/node/", CatalogRoutes::checksOfNode)
+                .get("health/state/", CatalogRoutes::checksInState);
+    }
+
+    private CompletableFuture<ConsulResponse> service(
+            ConsulRequest request, String route, FilterType type, Function<ConsulInstanceJson, ObjectNode> render) {
+        String service = request.name("service name");
+        ConsulFilter filter = ConsulFilter.of(request, type);
+        boolean connect = route.endsWith("/connect");
+        boolean passing = route.startsWith("health") && request.params().isTrue("passing");
+        List<String> tags = request.params().values("tag");
+        InstanceListCache.CacheKey cacheKey =
+                new InstanceListCache.CacheKey(route, request.namedDatacenter(), request.namespace(), service, passing);
+        BlockingQueries.Query query =
+                (read, known) -> ServiceReads.one(request, read, service).thenCompose(found -> {
+                    ConsulResponse response = list(
+                            found,
+                            known,
+                            () -> filter.select(
+                                    Lists.transform(
+                                            sorted(request, onWantedNodes(request, found)),
+                                            state -> new ConsulInstanceJson(state, request.datacenter())),
+                                    shown -> shown.hasTags(tags)
+                                            && (!passing || shown.isPassing())
+                                            && (!connect || shown.isConnectNative()),
+                                    render));
+                    return InstanceListCache.isCacheable(request, service)
+                            ? listCache.serializeAndCache(request, cacheKey, found, response)
+                            : response.completed();
+                });
+        return BlockingQueries.execute(
+                request,
+                ServiceReads.changesIgnoringCase(request, service),
+                listCache.cached(request, cacheKey, query));
+    }
+
+    private static List<InstanceState> onWantedNodes(ConsulRequest request, ServiceReads.Result found) {
+        return request.params().has("node-meta")
+                ? LazyLists.filter(
+                        found.instances(), state -> CatalogNode.of(state).matchesNodeMeta(request.params()))
+                : found.instances();
+    }
+
+    private static List<InstanceState> sorted(ConsulRequest request, List<InstanceState> instances) {
+        List<List<InstanceState>> groups = Lists.transform(instances, List::of);
+        return LazyLists.sorted(
+                groups,
+                state -> true,
+                state -> CatalogOrder.of(
+                        request,
+                        Instances.host(state.getInstance()),
+                        state.getInstance().getId()));
+    }
+
+    private static ConsulResponse list(ServiceReads.Result found, long known, Supplier<Iterable<ObjectNode>> objects) {
+        return ConsulResponse.json(found.estimatedBytes(), () -> JsonChunks.array(objects.get()))
+                .withIndex(found.index(known));
+    }
+
+    private static CompletableFuture<ConsulResponse> all(
+            ConsulRequest request, BiFunction<ServiceReads.Result, Long, ConsulResponse> render) {
+        return BlockingQueries.execute(
+                request,
+                ServiceReads.changes(request),
+                (read, known) -> ServiceReads.all(request, read).thenApply(found -> render.apply(found, known)));
+    }
+
+    /** The names of services, with the tags of their instances. */
+    private static CompletableFuture<ConsulResponse> names(ConsulRequest request) {
+        ConsulFilter filter = ConsulFilter.of(request, FilterType.ROW);
+        boolean filtered = request.params().has("filter");
+        return all(
+                request,
+                (found, known) -> ConsulResponse.json(found.estimatedBytes(), () -> {
+                            List<InstanceState> instances = onWantedNodes(request, found);
+                            if (filtered) {
+                                instances = LazyLists.filter(
+                                        instances,
+                                        state -> filter.test(
+                                                new ConsulInstanceJson(state, request.datacenter()).catalogService()));
+                            }
+                            return ServiceTags.of(request.context(), instances);
+                        })
+                        .withIndex(found.index(known)));
+    }
+
+    /** The nodes with a record, those with an instance, and the caller's own. Of several with one name, the first counts. */
+    private static List<CatalogNode> candidates(ConsulRequest request, ServiceReads.Result found) {
+        return new ConcatenatedList<>(List.of(
+                Lists.transform(found.nodes(), CatalogNode::of),
+                Lists.transform(found.instances(), CatalogNode::of),
+                List.of(CatalogNode.ofHost(request.callerAddress()))));
+    }
+
+    private static Optional<CatalogNode> named(ConsulRequest request, ServiceReads.Result found, String name) {
+        return candidates(request, found).stream()
+                .filter(node -> node.name().equalsIgnoreCase(name))
+                .findFirst();
+    }
+
+    private static List<CatalogNode> nodes(
+            ConsulRequest request, ServiceReads.Result found, Predicate<CatalogNode> wanted) {
+        List<List<CatalogNode>> groups = Lists.transform(candidates(request, found), List::of);
+        return LazyLists.filter(
+                LazyLists.distinct(groups, node -> true, node -> CatalogOrder.of(request, node.name(), "")), wanted);
+    }
+
+    private static CompletableFuture<ConsulResponse> nodes(ConsulRequest request) {
+        ConsulFilter filter = ConsulFilter.of(request, FilterType.NODE);
+        return all(
+                request,
+                (found, known) -> list(
+                        found,
+                        known,
+                        () -> filter.select(
+                                nodes(request, found, node -> node.matchesNodeMeta(request.params())),
+                                _ -> true,
+                                node -> node.json(request.datacenter()))));
+    }
+
+    private static List<InstanceState> on(ConsulRequest request, ServiceReads.Result found, String node) {
+        return sorted(
+                request,
+                LazyLists.filter(
+                        found.instances(),
+                        state -> Instances.host(state.getInstance()).equalsIgnoreCase(node)));
+    }
+
+    private static @Nullable CatalogNode byNameOrId(ConsulRequest request, ServiceReads.Result found, String name) {
+        CatalogNode named = named(request, found, name).orElse(null);
+        if (named != null || name.length() < ID_PREFIX_MIN) {
+            return named;
+        }
+        List<CatalogNode> matching =
+                nodes(request, found, node -> node.id().regionMatches(true, 0, name, 0, name.length()));
+        return matching.size() == 1 ? matching.get(0) : null;
+    }
+
+    private static CompletableFuture<ConsulResponse> node(ConsulRequest request, boolean list) {
+        String name = request.name("node name");
+        ConsulFilter filter = ConsulFilter.of(request, FilterType.SERVICE);
+        return all(
+                request,
+                (found, known) -> ConsulResponse.json(found.estimatedBytes(), () -> {
+                            CatalogNode node = byNameOrId(request, found, name);
+                            if (node == null) {
+                                return list
+                                        ? ConsulJson.object().putNull("Node").putNull("Services")
+                                        : NullNode.getInstance();
+                            }
+                            List<ObjectNode> services = LazyLists.filter(
+                                    Lists.transform(
+                                            on(request, found, node.name()),
+                                            state -> new ConsulInstanceJson(state, request.datacenter()).service()),
+                                    filter);
+                            ObjectNode json = ConsulJson.object().set("Node", node.json(request.datacenter()));
+                            if (!list) {
+                                json.set(
+                                        "Services",
+                                        ConsulJson.lazyObject(
+                                                Lists.transform(services, List::of), service -> true, "ID"));
+                            } else if (services.isEmpty() && !request.params().has("filter")) {
+                                json.putNull("Services");
+                            } else {
+                                json.set("Services", JsonChunks.array(services));
+                            }
+                            return json;
+                        })
+                        .withIndex(found.index(known)));
+    }
+
+    private static List<ObjectNode> checks(
+            ConsulRequest request,
+            List<CatalogNode> nodes,
+            List<InstanceState> instances,
+            Predicate<? super ObjectNode> wanted) {
+        List<List<ObjectNode>> groups = new ConcatenatedList<>(
+                List.of(Lists.transform(nodes, CatalogNode::checks), Lists.transform(instances, ConsulCheckJson::of)));
+        return LazyLists.sorted(
+                groups,
+                wanted,
+                check -> CatalogOrder.of(request, check.path("Node").asString(), ConsulCheckJson.id(check)));
+    }
+
+    private static CompletableFuture<ConsulResponse> checksOfService(ConsulRequest request) {
+        String service = request.name("service name");
+        ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
+        return BlockingQueries.execute(
+                request,
+                ServiceReads.changesIgnoringCase(request, service),
+                (read, known) -> ServiceReads.one(request, read, service)
+                        .thenApply(found -> list(
+                                found,
+                                known,
+                                () -> checks(request, List.of(), onWantedNodes(request, found), filter))));
+    }
+
+    private static CompletableFuture<ConsulResponse> checksOfNode(ConsulRequest request) {
+        String name = request.name("node name");
+        ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
+        return all(
+                request,
+                (found, known) -> list(
+                        found,
+                        known,
+                        () -> checks(
+                                request,
+                                named(request, found, name).stream().toList(),
+                                on(request, found, name),
+                                filter)));
+    }
+
+    private static CompletableFuture<ConsulResponse> checksInState(ConsulRequest request) {
+        String status = request.name("check state");
+        if (!STATES.contains(status)) {
+            throw ConsulException.badRequest("Invalid state: " + ConsulJson.quoteForError(status)
+                    + " (expected: any, passing, warning or critical)");
+        }
+        ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
+        return all(
+                request,
+                (found, known) -> list(
+                        found,
+                        known,
+                        () -> checks(
+                                request,
+                                nodes(request, found, node -> node.matchesNodeMeta(request.params())),
+                                onWantedNodes(request, found),
+                                check -> (status.equals("any")
+                                                || check.path("Status")
+                                                        .asString()
+                                                        .equals(status))
+                                        && filter.test(check))));
+    }
+}

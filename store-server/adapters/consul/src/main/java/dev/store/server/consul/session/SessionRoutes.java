@@ -1,0 +1,214 @@
+package dev.store.server.consul.session;
+
+import com.google.protobuf.ByteString;
+import dev.store.api.v1.KVGrpc;
+import dev.store.api.v1.KeySelector;
+import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.LeaseGrantRequest;
+import dev.store.api.v1.LeaseGrpc;
+import dev.store.api.v1.LeaseRevokeRequest;
+import dev.store.api.v1.Range;
+import dev.store.api.v1.RangeRequest;
+import dev.store.api.v1.TxnRequest;
+import dev.store.server.consul.kv.BlockingIndexCache;
+import dev.store.server.consul.kv.KvChangeWatch;
+import dev.store.server.consul.model.CompanionKeys;
+import dev.store.server.consul.model.KeyWrites;
+import dev.store.server.consul.model.NodeHealth;
+import dev.store.server.consul.model.SessionId;
+import dev.store.server.consul.model.SessionRecord;
+import dev.store.server.consul.protocol.ConsulException;
+import dev.store.server.consul.protocol.ConsulJson;
+import dev.store.server.consul.protocol.ConsulResponse;
+import dev.store.server.consul.request.BlockingQueries;
+import dev.store.server.consul.request.ConsulBackend;
+import dev.store.server.consul.request.ConsulRequest;
+import dev.store.server.consul.request.ConsulRoutes;
+import dev.store.server.kernel.admission.WorkClass;
+import dev.store.server.kernel.http.PermissionChecks;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+
+/**
+ * The routes below {@code /v1/session/}. A session is a lease, plus a second lease that outlives it by the lock delay.
+ */
+public final class SessionRoutes {
+
+    private final BlockingIndexCache indexes = new BlockingIndexCache();
+    private final Function<String, CompletableFuture<Void>> examineSessions;
+
+    public SessionRoutes(Function<String, CompletableFuture<Void>> examineSessions) {
+        this.examineSessions = examineSessions;
+    }
+
+    public void add(ConsulRoutes routes) {
+        routes.put("session/create", this::create)
+                .as(WorkClass.REGISTRATION)
+                .put("session/renew/", this::renew)
+                .as(WorkClass.HEARTBEAT)
+                .put("session/destroy/", SessionDestruction::handle)
+                .as(WorkClass.ADMINISTRATION)
+                .get("session/list", request -> list(request, CompanionKeys.SESSIONS, true, session -> true))
+                .get("session/info/", this::info)
+                .get("session/node/", request -> {
+                    String node = request.name("node name");
+                    return list(
+                            request,
+                            CompanionKeys.SESSIONS,
+                            true,
+                            session -> session.node().equalsIgnoreCase(node));
+                });
+    }
+
+    private CompletableFuture<ConsulResponse> create(ConsulRequest request) {
+        JsonNode body = ConsulJson.read(request.body());
+        request.requireOwnScope(body);
+        return verified(request, SessionRecord.requested(body, request.callerAddress()))
+                .thenCompose(session -> create(request, session).thenCompose(created -> {
+                    if (!session.checks().isWatched()) {
+                        return created.completed();
+                    }
+                    // A check may have failed since it was read.
+                    return request.onEventLoop(examineSessions.apply(ConsulBackend.namespace(request)))
+                            .thenApply(settled -> created);
+                }));
+    }
+
+    /** Fails if a check of the session is missing or critical. The caller's own node exists without a registration. */
+    private static CompletableFuture<SessionRecord> verified(ConsulRequest request, SessionRecord session) {
+        boolean hasChecks = !session.checks().fallibleIds().isEmpty();
+        boolean ownNode = session.node().equalsIgnoreCase(request.callerAddress());
+        if (!hasChecks && ownNode) {
+            return CompletableFuture.completedFuture(session);
+        }
+        session.checks().fields().path("ServiceChecks").forEach(request::requireOwnScope);
+        return (hasChecks
+                        ? request.backend().requireSomeService(request)
+                        : request.backend().permissions(request))
+                .thenCompose(permissions -> request.lockState().withFreshServices(request, () -> {
+                    NodeHealth health = new NodeHealth(
+                            request.backend().services(), permissions.namespace(), permissions::mayKnowOf);
+                    health.problem(session).ifPresent(problem -> {
+                        throw new ConsulException(500, problem);
+                    });
+                    return !ownNode && health.isRegistered(session.node()) ? session.dependingOnNode() : session;
+                }));
+    }
+
+    private static CompletableFuture<ConsulResponse> create(ConsulRequest request, SessionRecord session) {
+        SessionId id = SessionId.random();
+        long ttl = session.leaseMs();
+        TxnRequest.Builder keys = TxnRequest.newBuilder().setNamespace(request.namespace());
+        keys.getTxnBuilder().addThen(KeyWrites.put(id.key(), session.value(), id.lease()));
+        if (session.checks().isWatched()) {
+            keys.getTxnBuilder().addThen(KeyWrites.put(id.watchedKey(), session.value(), id.lease()));
+        }
+        return grant(request, id.lease(), ttl)
+                .thenCompose(done -> grant(
+                        request,
+                        id.delayLease(),
+                        ttl + session.effectiveLockDelay().toMillis()))
+                .thenCompose(done -> request.call(KVGrpc.getTxnMethod(), keys.build()))
+                .thenApply(done -> ConsulResponse.json(ConsulJson.object().put("ID", id.text())))
+                .exceptionallyCompose(failure -> abandon(request, id, failure));
+    }
+
+    /** Revokes the leases of a session that could not be created. Without a TTL they would count against the quota for a year. */
+    private static CompletableFuture<ConsulResponse> abandon(ConsulRequest request, SessionId id, Throwable failure) {
+        CompletableFuture<?> revoked = CompletableFuture.completedFuture(null);
+        for (long lease : List.of(id.lease(), id.delayLease())) {
+            if (request.backend().hasLease(lease)) {
+                revoked = revoked.thenCompose(before -> revoke(request, lease));
+            }
+        }
+        return revoked.handle((done, ignored) -> failure).thenCompose(CompletableFuture::failedFuture);
+    }
+
+    static CompletableFuture<?> grant(ConsulRequest request, long lease, long ttlMs) {
+        return request.call(
+                LeaseGrpc.getGrantMethod(),
+                LeaseGrantRequest.newBuilder()
+                        .setNamespace(request.namespace())
+                        .setLeaseId(lease)
+                        .setTtlMs(ttlMs)
+                        .build());
+    }
+
+    private CompletableFuture<ConsulResponse> renew(ConsulRequest request) {
+        String name = request.name("session");
+        SessionId id = SessionId.parse(name);
+        if (id == null) {
+            throw unknown(name);
+        }
+        return SessionRenewal.of(request, id)
+                .thenCompose(exists -> exists ? info(request) : CompletableFuture.failedFuture(unknown(name)));
+    }
+
+    private static ConsulException unknown(String name) {
+        return ConsulException.notFound(
+                "Session id '" + ConsulJson.quoteForError(name).replace("\"", "") + "' not found");
+    }
+
+    private CompletableFuture<ConsulResponse> info(ConsulRequest request) {
+        SessionId id = SessionId.parse(request.name("session"));
+        if (id == null) {
+            PermissionChecks.declarePublic(request.context());
+            return ConsulResponse.json(ConsulJson.array()).completed();
+        }
+        return list(request, id.key(), false, session -> true);
+    }
+
+    private CompletableFuture<ConsulResponse> list(
+            ConsulRequest request, ByteString key, boolean all, Predicate<SessionRecord> wanted) {
+        KeySelector keys = all
+                ? CompanionKeys.prefix(key)
+                : KeySelector.newBuilder().setKey(key).build();
+        BlockingIndexCache.Selection selected = new BlockingIndexCache.Selection(request.namespace(), key, all);
+        BlockingQueries.Watch watch = KvChangeWatch.ofSessions(request, indexes, selected, keys);
+        return BlockingQueries.execute(request, watch, (read, known) -> {
+            List<KeyValue> found = new ArrayList<>();
+            long[] revision = {0};
+            RangeRequest storeRequest = RangeRequest.newBuilder()
+                    .setNamespace(request.namespace())
+                    .setRead(read)
+                    .setRange(Range.newBuilder().setKeys(keys))
+                    .build();
+            return request.stream(KVGrpc.getStreamRangeMethod(), storeRequest, chunk -> {
+                        found.addAll(chunk.getEntriesList());
+                        revision[0] = chunk.getHeader().getRevision();
+                    })
+                    .thenCompose(done -> request.backend().visibleSessions(request, found))
+                    .thenApply(visible -> {
+                        ArrayNode list = ConsulJson.array();
+                        for (KeyValue entry : visible) {
+                            SessionId id = SessionId.ofKey(CompanionKeys.SESSIONS, entry.getKey());
+                            SessionRecord session = SessionRecord.parse(id, entry);
+                            if (id != null && session != null && wanted.test(session)) {
+                                list.add(session.json(id, entry));
+                            }
+                        }
+                        long newest = found.stream()
+                                .mapToLong(KeyValue::getModRevision)
+                                .max()
+                                .orElse(0);
+                        BlockingIndexCache.ReadSummary seen =
+                                new BlockingIndexCache.ReadSummary(revision[0], newest, found.size());
+                        return ConsulResponse.json(list).withIndex(indexes.of(selected, seen, known));
+                    });
+        });
+    }
+
+    static CompletableFuture<?> revoke(ConsulRequest request, long lease) {
+        return request.call(
+                LeaseGrpc.getRevokeMethod(),
+                LeaseRevokeRequest.newBuilder()
+                        .setNamespace(request.namespace())
+                        .setLeaseId(lease)
+                        .build());
+    }
+}

@@ -1,0 +1,295 @@
+package dev.store.server.eureka;
+
+import com.google.common.collect.Lists;
+import com.linecorp.armeria.common.ExchangeType;
+import com.linecorp.armeria.common.HttpData;
+import com.linecorp.armeria.common.HttpHeaderNames;
+import com.linecorp.armeria.common.HttpMethod;
+import com.linecorp.armeria.common.HttpRequest;
+import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
+import com.linecorp.armeria.common.MediaType;
+import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.util.TimeoutMode;
+import com.linecorp.armeria.server.RoutingContext;
+import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.v1.AccessKind;
+import dev.store.raft.Caller;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
+import dev.store.server.discovery.directory.ResolvedService;
+import dev.store.server.kernel.admission.WorkClass;
+import dev.store.server.kernel.auth.Authorizer;
+import dev.store.server.kernel.auth.ReadFilter;
+import dev.store.server.kernel.http.AdapterCalls;
+import dev.store.server.kernel.http.ClassifiedService;
+import dev.store.server.kernel.http.JsonChunks;
+import dev.store.server.kernel.http.LargeHttpResponses;
+import dev.store.server.kernel.http.ListBody;
+import dev.store.server.kernel.http.NonStreamingService;
+import dev.store.server.kernel.http.Utf8Targets;
+import dev.store.server.kernel.records.Records;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/** The HTTP service for {@code /eureka/}. As in Eureka, responses are XML unless the client accepts JSON. */
+final class EurekaService implements NonStreamingService, ClassifiedService {
+    static final String PATH = "/eureka/";
+
+    private static final String REPLICATION_HEADER = "x-netflix-discovery-replication";
+    private static final String OVERRIDE_PARAMETER = "overriddenstatus";
+
+    /** The {@code versions__delta} of a list that was selected by virtual address. */
+    private static final long NO_VERSION = -1;
+
+    /** The least size of an instance's document. */
+    private static final int DOCUMENT_BYTES = 600;
+
+    /** The memory that a list holds for each of its applications. */
+    private static final int APPLICATION_BYTES = 200;
+
+    private final AdapterCalls store;
+    private final Authorizer authorizer;
+    /** As callers get them, with failover. */
+    private final Applications applications;
+
+    /** Those that writes can name. */
+    private final Applications local;
+
+    private final EurekaWrites writes;
+    private final ApplicationListCache allApplications;
+    private final ApplicationListCache delta;
+
+    EurekaService(
+            AdapterCalls store,
+            Applications applications,
+            Applications local,
+            RecentChanges changes,
+            Authorizer authorizer,
+            Records records) {
+        this.authorizer = authorizer;
+        this.store = store;
+        this.applications = applications;
+        this.local = local;
+        this.writes = new EurekaWrites(local, records, System::currentTimeMillis);
+        this.allApplications = new ApplicationListCache(
+                changes::registryVersion, selected -> applications.list(instance -> true, 1, selected));
+        this.delta = new ApplicationListCache(changes::deltaVersion, changes::list);
+    }
+
+    @Override
+    public ExchangeType exchangeType(RoutingContext request) {
+        return request.method() == HttpMethod.GET
+                ? ExchangeType.BIDI_STREAMING
+                : NonStreamingService.super.exchangeType(request);
+    }
+
+    @Override
+    public WorkClass workClass(ServiceRequestContext request) {
+        try {
+            return EurekaRoute.of(request.method(), request.path().substring(PATH.length()))
+                    .work();
+        } catch (EurekaException | IllegalArgumentException noRoute) {
+            return WorkClass.CHANGE;
+        }
+    }
+
+    @Override
+    public HttpResponse serve(ServiceRequestContext context, HttpRequest request) {
+        if (!Utf8Targets.isValid(context)) {
+            return HttpResponse.of(HttpStatus.BAD_REQUEST, MediaType.PLAIN_TEXT_UTF_8, Utf8Targets.ERROR);
+        }
+        boolean json = request.headers().get(HttpHeaderNames.ACCEPT, "").contains("json");
+        CompletableFuture<HttpResponse> response;
+        try {
+            EurekaRoute route = EurekaRoute.of(request.method(), context.path().substring(PATH.length()));
+            response = route.isRead()
+                    ? LargeHttpResponses.gather(context, () -> read(context, route, json))
+                    : request.aggregate().thenCompose(body -> applyWrite(context, route, body.content(), json));
+        } catch (RuntimeException e) {
+            response = CompletableFuture.failedFuture(e);
+        }
+        return HttpResponse.of(response.exceptionally(failure -> {
+            EurekaException error = EurekaException.of(failure);
+            return HttpResponse.of(HttpStatus.valueOf(error.status()), MediaType.PLAIN_TEXT_UTF_8, error.text());
+        }));
+    }
+
+    private CompletableFuture<HttpResponse> read(ServiceRequestContext context, EurekaRoute route, boolean json) {
+        // The hash in front of a list takes a pass over all its instances.
+        context.setRequestTimeout(TimeoutMode.SET_FROM_START, ListBody.TIMEOUT);
+        return switch (route.operation()) {
+            case GET_ALL -> list(context, json, () -> allApplications.body(json, accountant(context)));
+            case GET_DELTA -> list(context, json, () -> delta.body(json, accountant(context)));
+            case GET_VIP, GET_SECURE_VIP -> {
+                boolean secure = route.operation() == EurekaRoute.Operation.GET_SECURE_VIP;
+                Predicate<EurekaInstance> wanted = instance -> instance.hasVip(route.name(), secure);
+                yield list(context, json, () -> body(applications.list(wanted, NO_VERSION, accountant(context)), json));
+            }
+            case GET_BY_ID ->
+                list(
+                        context,
+                        json,
+                        () -> body(root("instance", byId(route.name()).json()), json));
+            default -> application(context, route, json);
+        };
+    }
+
+    /** Accounts for the applications that are added to a list, by the number of their instances. */
+    private static IntConsumer accountant(ServiceRequestContext context) {
+        AtomicLong total = new AtomicLong();
+        return instances -> {
+            LargeHttpResponses.need(context, total.addAndGet(instances) * DOCUMENT_BYTES);
+            ListBody.retain(context, APPLICATION_BYTES + (long) Integer.BYTES * instances);
+        };
+    }
+
+    private EurekaInstance byId(String id) {
+        return applications
+                .all()
+                .filter(instance -> instance.id().equals(id))
+                .findFirst()
+                .orElseThrow(EurekaException::notFound);
+    }
+
+    /** A list can be large, so it is serialized off the event loops. */
+    private CompletableFuture<HttpResponse> list(ServiceRequestContext context, boolean json, Supplier<ListBody> body) {
+        return requireRead(context, NameRange.ALL)
+                .thenApplyAsync(done -> body.get().send(context, type(json)), context.blockingTaskExecutor());
+    }
+
+    private CompletableFuture<HttpResponse> application(
+            ServiceRequestContext context, EurekaRoute route, boolean json) {
+        return requireRead(context, NameRange.of(EurekaRegistration.service(route.name())))
+                .thenApplyAsync(
+                        caller -> {
+                            List<ResolvedService> found =
+                                    permitted(context, caller, applications.of(route.name()), RequiredPermission::read);
+                            if (route.operation() == EurekaRoute.Operation.GET_INSTANCE) {
+                                EurekaInstance instance = Applications.find(found, route.id());
+                                if (instance == null) {
+                                    throw EurekaException.notFound();
+                                }
+                                return body(root("instance", instance.json()), json)
+                                        .send(context, type(json));
+                            }
+                            List<EurekaInstance> instances = Applications.select(found, instance -> true);
+                            accountant(context).accept(instances.size());
+                            if (instances.isEmpty()) {
+                                throw EurekaException.notFound();
+                            }
+                            ObjectNode application = Applications.application(
+                                    EurekaInstance.application(route.name()),
+                                    Lists.transform(instances, EurekaInstance::json));
+                            return body(root("application", application), json).send(context, type(json));
+                        },
+                        context.blockingTaskExecutor());
+    }
+
+    /** A permission for some services of a namespace. */
+    private interface Permission {
+        RequiredPermission of(AccessKind kind, String namespace, NameRange names);
+    }
+
+    /** The services of an application, without those that differ in letter case and belong to another tenant. */
+    private List<ResolvedService> permitted(
+            ServiceRequestContext context, Caller caller, List<ResolvedService> services, Permission permission) {
+        ReadFilter filter = authorizer.filter(caller, context.method() + " " + context.path());
+        return services.stream()
+                .filter(service -> filter.allows(permission.of(
+                        AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, NameRange.of(service.name()))))
+                .toList();
+    }
+
+    private CompletableFuture<Caller> requireRead(ServiceRequestContext context, NameRange names) {
+        return store.authorize(
+                context, RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, Applications.NAMESPACE, names));
+    }
+
+    private CompletableFuture<HttpResponse> applyWrite(
+            ServiceRequestContext context, EurekaRoute route, HttpData content, boolean json) {
+        // Checked first, so that the status does not tell other callers whether the instance exists.
+        RequiredPermission any = RequiredPermission.any(
+                AccessKind.ACCESS_KIND_SERVICES,
+                Applications.NAMESPACE,
+                NameRange.of(EurekaRegistration.service(route.name())));
+        return store.authorize(context, any).thenCompose(caller -> {
+            EurekaWrites.WriteRequest write = new EurekaWrites.WriteRequest(
+                    store.channelFor(context),
+                    route.name(),
+                    route.id(),
+                    context.queryParams(),
+                    "true".equals(context.request().headers().get(REPLICATION_HEADER)),
+                    () -> permitted(context, caller, local.of(route.name()), RequiredPermission::any));
+            return switch (route.operation()) {
+                case REGISTER ->
+                    writes.register(write, parseRegistration(content)).thenApply(done -> empty(HttpStatus.NO_CONTENT));
+                case RENEW -> renew(context, write, json);
+                case CANCEL -> ok(writes.cancel(write));
+                case SET_OVERRIDE -> ok(writes.setOverride(write));
+                case REMOVE_OVERRIDE -> ok(writes.removeOverride(write));
+                case ADD_METADATA -> ok(writes.addMetadata(write));
+                default -> throw new IllegalStateException(route.operation() + " is a read");
+            };
+        });
+    }
+
+    private CompletableFuture<HttpResponse> renew(
+            ServiceRequestContext context, EurekaWrites.WriteRequest write, boolean json) {
+        String override = write.params().get(OVERRIDE_PARAMETER, EurekaStatus.UNKNOWN.name());
+        if (write.replicated() && !override.equals(EurekaStatus.UNKNOWN.name())) {
+            throw EurekaException.badRequest(
+                    OVERRIDE_PARAMETER + ": not supported in a replicated renewal; set it with PUT apps/APP/ID/status");
+        }
+        return writes.renew(write).thenCompose(newer -> {
+            if (newer.isEmpty()) {
+                return CompletableFuture.completedFuture(empty(HttpStatus.OK));
+            }
+            // The response shows the instance, for which the permission to write is not enough.
+            return requireRead(context, NameRange.of(newer.get().instance().getService()))
+                    .thenApply(caller -> HttpResponse.of(
+                            HttpStatus.CONFLICT,
+                            type(json),
+                            body(root("instance", newer.get().json()), json).head()));
+        });
+    }
+
+    private static CompletableFuture<HttpResponse> ok(CompletableFuture<?> applyWrite) {
+        return applyWrite.thenApply(done -> empty(HttpStatus.OK));
+    }
+
+    private static HttpResponse empty(HttpStatus status) {
+        return HttpResponse.of(ResponseHeaders.of(status));
+    }
+
+    /** The tree of a registration in JSON or XML. */
+    static JsonNode parseRegistration(HttpData content) {
+        return RegistrationParser.read(content.array());
+    }
+
+    private static ObjectNode root(String name, ObjectNode value) {
+        ObjectNode root = JsonNodeFactory.instance.objectNode();
+        root.set(name, value);
+        return root;
+    }
+
+    static ListBody body(ObjectNode tree, boolean json) {
+        return ListBody.of(chunks(tree, json));
+    }
+
+    static Iterator<HttpData> chunks(ObjectNode tree, boolean json) {
+        return json ? new JsonChunks(tree, false) : EurekaXml.chunks(tree);
+    }
+
+    private static MediaType type(boolean json) {
+        return json ? MediaType.JSON : MediaType.APPLICATION_XML_UTF_8;
+    }
+}

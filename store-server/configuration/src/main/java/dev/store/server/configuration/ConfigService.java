@@ -1,0 +1,221 @@
+package dev.store.server.configuration;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigListGraysRequest;
+import dev.store.api.v1.ConfigListGraysResponse;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.api.v1.ConfigSetRetentionRequest;
+import dev.store.api.v1.ConfigSetRetentionResponse;
+import dev.store.api.v1.ConfigSubscribeRequest;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.request.Requests;
+import dev.store.server.configuration.plan.PlanService;
+import dev.store.server.configuration.publish.ConfigContext;
+import dev.store.server.configuration.publish.ConfigWrites;
+import dev.store.server.configuration.publish.DraftValidation;
+import dev.store.server.configuration.publish.OptimisticTxnRunner;
+import dev.store.server.configuration.publish.SchemaChanges;
+import dev.store.server.configuration.request.ConfigPermissions;
+import dev.store.server.configuration.request.ConfigRequests;
+import dev.store.server.configuration.request.EntryName;
+import dev.store.server.configuration.review.EmergencyOverride;
+import dev.store.server.configuration.secret.KeyManager;
+import dev.store.server.configuration.state.EntryState;
+import dev.store.server.configuration.subscription.ConfigStream;
+import dev.store.server.configuration.subscription.RolloutStatusCollector;
+import dev.store.server.configuration.subscription.SubscriberContext;
+import dev.store.server.kernel.admission.WorkClass;
+import dev.store.server.kernel.auth.MethodPermission;
+import dev.store.server.kernel.grpc.ServiceMethods;
+import io.grpc.BindableService;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+
+/** The {@code store.v1.Config} service: validates requests and dispatches them. */
+final class ConfigService implements BindableService {
+    private final ConfigContext context;
+    private final ConfigReads reads;
+    private final SchemaChanges schemas;
+    private final ConfigWrites writes;
+    private final RolloutStatusCollector receipts;
+    private final SubscriberContext subscribers;
+    private final KeyManager keys;
+    private final Executor executor;
+    private final PlanService plans;
+
+    /**
+     * Creates the service.
+     *
+     * @param executor runs the send loops of subscriber streams
+     */
+    ConfigService(
+            ConfigContext context,
+            RolloutStatusCollector receipts,
+            SubscriberContext subscribers,
+            KeyManager keys,
+            Executor executor,
+            PlanService plans) {
+        this.plans = plans;
+        this.keys = keys;
+        this.context = context;
+        this.reads = new ConfigReads(context, subscribers.json());
+        this.schemas = new SchemaChanges(context);
+        this.writes = new ConfigWrites(context);
+        this.receipts = receipts;
+        this.subscribers = subscribers;
+        this.executor = executor;
+    }
+
+    @Override
+    public ServerServiceDefinition bindService() {
+        return withWrites(subscriberAndKeyMethods())
+                .unary(ConfigGrpc.getGetMethod(), ConfigPermissions.read(request -> request.getKey()), reads::get)
+                .unary(ConfigGrpc.getListMethod(), ConfigPermissions.LIST, reads::list)
+                .unary(ConfigGrpc.getBrowseMethod(), ConfigPermissions.BROWSE, new EntryBrowser(context)::browse)
+                .unary(ConfigGrpc.getValidateMethod(), ConfigPermissions.VALIDATE, new DraftValidation(context)::run)
+                .unary(
+                        ConfigGrpc.getReferencesMethod(),
+                        ConfigPermissions.read(request -> request.getKey()),
+                        (caller, request) -> ReferenceReads.run(context, caller, request))
+                .unary(ConfigGrpc.getSearchMethod(), ConfigPermissions.SEARCH, reads::search)
+                .unary(
+                        ConfigGrpc.getHistoryMethod(),
+                        ConfigPermissions.read(request -> request.getKey()),
+                        reads::history)
+                .unary(ConfigGrpc.getDiffMethod(), ConfigPermissions.read(request -> request.getKey()), reads::diff)
+                .unary(
+                        ConfigGrpc.getListSchemasMethod(),
+                        ConfigPermissions.readGroup(request -> request.getGroup()),
+                        schemas::list)
+                .unary(
+                        ConfigGrpc.getListGraysMethod(),
+                        ConfigPermissions.readGroup(request -> request.getGroup()),
+                        this::listGrays)
+                .bound();
+    }
+
+    private ServiceMethods withWrites(ServiceMethods methods) {
+        return methods.unary(ConfigGrpc.getPublishMethod(), ConfigPermissions.PUBLISH, this::publish)
+                .unary(ConfigGrpc.getPlanMethod(), ConfigPermissions.PLAN, plans::plan)
+                .unary(
+                        ConfigGrpc.getApplyMethod(),
+                        ConfigPermissions.APPLY,
+                        direct(ConfigGrpc.getApplyMethod(), writes::apply))
+                .unary(
+                        ConfigGrpc.getRollbackMethod(),
+                        ConfigPermissions.ROLLBACK,
+                        direct(ConfigGrpc.getRollbackMethod(), writes::rollback))
+                .unary(
+                        ConfigGrpc.getDeleteMethod(),
+                        ConfigPermissions.DELETE,
+                        direct(ConfigGrpc.getDeleteMethod(), writes::delete))
+                .unary(
+                        ConfigGrpc.getPurgeMethod(),
+                        ConfigPermissions.PURGE,
+                        direct(ConfigGrpc.getPurgeMethod(), writes::purge))
+                .unary(ConfigGrpc.getSetRetentionMethod(), ConfigPermissions.SET_RETENTION, this::setRetention)
+                .unary(
+                        ConfigGrpc.getSetSchemaMethod(),
+                        ConfigPermissions.SET_SCHEMA,
+                        direct(ConfigGrpc.getSetSchemaMethod(), writes::setSchema))
+                .unary(
+                        ConfigGrpc.getDeleteSchemaMethod(),
+                        ConfigPermissions.DELETE_SCHEMA,
+                        direct(ConfigGrpc.getDeleteSchemaMethod(), writes::deleteSchema))
+                .unary(
+                        ConfigGrpc.getStartGrayMethod(),
+                        ConfigPermissions.START_GRAY,
+                        direct(ConfigGrpc.getStartGrayMethod(), writes::startGray))
+                .unary(
+                        ConfigGrpc.getPromoteGrayMethod(),
+                        ConfigPermissions.END_GRAY,
+                        direct(ConfigGrpc.getPromoteGrayMethod(), writes::promoteGray))
+                .unary(
+                        ConfigGrpc.getAbortGrayMethod(),
+                        ConfigPermissions.END_GRAY,
+                        direct(ConfigGrpc.getAbortGrayMethod(), writes::abortGray));
+    }
+
+    /** The handler of a write that is made at once, without a change request. */
+    private <Q extends Message, R> ServiceMethods.UnaryHandler<Q, R> direct(
+            MethodDescriptor<Q, R> method, BiFunction<Caller, Q, OptimisticTxnRunner.Change<R>> change) {
+        return (caller, request) -> {
+            OptimisticTxnRunner.Change<R> write = change.apply(caller, request);
+            return EmergencyOverride.reason(request).isEmpty()
+                    ? context.txnRunner().run(caller, write)
+                    : new EmergencyOverride(context, caller, method.getFullMethodName(), request).run(write);
+        };
+    }
+
+    private CompletableFuture<ConfigPublishResponse> publish(Caller caller, ConfigPublishRequest request) {
+        return request.getDryRun()
+                ? writes.dryRun(caller, request)
+                : direct(ConfigGrpc.getPublishMethod(), writes::publish).unary(caller, request);
+    }
+
+    /** A publication reads the retention from the view without a transaction condition, so wait until the view has it. */
+    private CompletableFuture<ConfigSetRetentionResponse> setRetention(
+            Caller caller, ConfigSetRetentionRequest request) {
+        return direct(ConfigGrpc.getSetRetentionMethod(), writes::setRetention)
+                .unary(caller, request)
+                .thenCompose(response -> context.txnRunner()
+                        .awaitViews(response.getHeader().getRevision())
+                        .thenApply(shown -> response));
+    }
+
+    private ServiceMethods subscriberAndKeyMethods() {
+        return new ServiceMethods(ConfigGrpc.getServiceDescriptor(), Caller.STORE)
+                .unary(
+                        ConfigGrpc.getReceiptsMethod(),
+                        ConfigPermissions.read(request -> request.getKey()),
+                        (caller, request) -> receipts.all(caller, request, context.headers()))
+                .unary(
+                        ConfigGrpc.getAcknowledgeMethod(),
+                        ConfigPermissions.read(request -> request.getAck().getKey()),
+                        (caller, request) -> receipts.acknowledge(caller, request, context.headers()))
+                .unary(
+                        ConfigGrpc.getRotateKeyMethod(),
+                        MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE),
+                        (caller, request) -> keys.rotate(caller))
+                .open(
+                        ServiceMethods.encoded(ConfigGrpc.getSubscribeMethod()),
+                        ConfigPermissions.SUBSCRIBE,
+                        this::subscribe)
+                .as(WorkClass.SUBSCRIPTION);
+    }
+
+    private CompletableFuture<ConfigListGraysResponse> listGrays(Caller caller, ConfigListGraysRequest request) {
+        EntryName from = new EntryName(caller.namespace(), ConfigRequests.groupFilter(request.getGroup()), "");
+        Requests.read(request.getRead());
+        return context.records().fresh(request.getRead()).thenApply(revision -> listGrays(from, revision));
+    }
+
+    private ConfigListGraysResponse listGrays(EntryName from, long revision) {
+        ConfigListGraysResponse.Builder response =
+                ConfigListGraysResponse.newBuilder().setHeader(context.headers().at(revision));
+        for (EntryState state : context.view().entriesAfter(from, true).values()) {
+            if (!state.name().namespace().equals(from.namespace())
+                    || !(from.group().isEmpty() || state.name().group().equals(from.group()))) {
+                break;
+            }
+            state.canaryRelease().ifPresent(response::addGrays);
+        }
+        return response.build();
+    }
+
+    private StreamObserver<ConfigSubscribeRequest> subscribe(Caller caller, ServerCallStreamObserver<ByteString> call) {
+        ConfigStream stream = new ConfigStream(call, subscribers, caller, executor);
+        stream.start();
+        return stream;
+    }
+}

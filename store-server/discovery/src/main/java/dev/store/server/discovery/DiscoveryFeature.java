@@ -1,0 +1,21 @@
+package dev.store.server.discovery;
+
+import dev.store.server.discovery.directory.ConsulSettings;
+import dev.store.server.discovery.request.ChecksSettings;
+import dev.store.server.kernel.module.Assembly;
+import dev.store.server.kernel.module.Feature;
+import dev.store.server.kernel.settings.parsing.SettingsSection;
+import java.util.List;
+
+/** Service discovery. */
+public final class DiscoveryFeature implements Feature {
+    @Override
+    public List<SettingsSection> settings() {
+        return List.of(ChecksSettings.SECTION, ConsulSettings.SECTION);
+    }
+
+    @Override
+    public void install(Assembly node) {
+        node.add(new DiscoveryModule(node.settings().cluster().region().orElse("")));
+    }
+}

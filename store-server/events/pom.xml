@@ -1,0 +1,24 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>dev.store</groupId>
+    <artifactId>store-server-parent</artifactId>
+    <version>0.4.0</version>
+  </parent>
+
+  <artifactId>store-events</artifactId>
+  <name>store-events</name>
+  <description>Change events and webhooks</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>dev.store</groupId>
+      <artifactId>store-mesh</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+  </dependencies>
+</project>

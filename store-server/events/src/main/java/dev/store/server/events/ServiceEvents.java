@@ -1,0 +1,100 @@
+package dev.store.server.events;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.v1.ChangeEvent;
+import dev.store.api.v1.EventAction;
+import dev.store.api.v1.EventKind;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
+import dev.store.raft.v1.CheckRecord;
+import dev.store.raft.v1.InstanceRecord;
+import dev.store.raft.v1.ServiceRecord;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes the records of service discovery into events. */
+final class ServiceEvents {
+    private static final int OUTPUT_CHARS = 256;
+
+    /** The check whose record exists while an instance misses its heartbeats. */
+    private static final String HEARTBEAT = "heartbeat";
+
+    private ServiceEvents() {}
+
+    /** Returns null if an instance was registered again without a change. */
+    static ChangeEvent.@Nullable Builder instance(StoredChange change) throws InvalidProtocolBufferException {
+        List<String> key = change.parts(3);
+        Instance instance = InstanceRecord.parseFrom(change.value()).getInstance();
+        ChangeEvent.Builder event =
+                change.event(EventKind.EVENT_KIND_SERVICE, key.get(0)).setPart("instance");
+        ChangeEvent.InstanceDetails.Builder details =
+                details(key).setAddress(instance.getAddress()).setWeight(instance.getWeight());
+        if (!change.isDelete() && change.hasPrevious()) {
+            Instance before = InstanceRecord.parseFrom(change.previous()).getInstance();
+            if (before.equals(instance)) {
+                return null;
+            }
+            if (before.getDraining() != instance.getDraining()) {
+                event.setAction(
+                        instance.getDraining() ? EventAction.EVENT_ACTION_DRAINED : EventAction.EVENT_ACTION_UNDRAINED);
+            }
+            if (before.getWeight() != instance.getWeight()) {
+                details.setPreviousWeight(before.getWeight());
+            }
+        }
+        return event.setInstance(details);
+    }
+
+    /**
+     * Returns null unless the check got a first or a different status. An expired TTL or heartbeat is reported when the
+     * leader records it as critical, not when its lease expires.
+     */
+    static ChangeEvent.@Nullable Builder check(StoredChange change) throws InvalidProtocolBufferException {
+        List<String> key = change.parts(4);
+        ChangeEvent.InstanceDetails.Builder details = details(key).setCheck(key.get(3));
+        if (change.isDelete()) {
+            if (!key.get(3).equals(HEARTBEAT)) {
+                return null;
+            }
+            details.setStatus(HealthStatus.HEALTH_STATUS_PASSING);
+        } else {
+            CheckRecord result = CheckRecord.parseFrom(change.value());
+            // A result that keeps the status carries the time of the last status change.
+            if (!change.isCreate() && result.getSinceMs() != 0) {
+                return null;
+            }
+            details.setStatus(result.getStatus()).setOutput(shortened(result.getOutput()));
+        }
+        return change.event(EventKind.EVENT_KIND_HEALTH, key.get(0))
+                .setAction(EventAction.EVENT_ACTION_UPDATED)
+                .setInstance(details);
+    }
+
+    /** Returns null unless the service was deleted, its policy changed or its callers moved; registrations also write this record. */
+    static ChangeEvent.@Nullable Builder service(StoredChange change) throws InvalidProtocolBufferException {
+        ChangeEvent.Builder event =
+                change.event(EventKind.EVENT_KIND_SERVICE, change.parts(1).get(0));
+        if (change.isDelete()) {
+            return event;
+        }
+        boolean comparable = change.isCreate() || change.hasPrevious();
+        ServiceRecord now = ServiceRecord.parseFrom(change.value());
+        ServiceRecord before = ServiceRecord.parseFrom(change.previous());
+        if (!comparable || now.equals(before)) {
+            return null;
+        }
+        boolean samePolicy = now.hasPolicy() && now.getPolicy().equals(before.getPolicy());
+        String move = now.hasFailover() ? "failover to " + now.getFailover().getTarget() : "return from failover";
+        return event.setAction(EventAction.EVENT_ACTION_UPDATED).setPart(samePolicy ? move : "policy");
+    }
+
+    private static ChangeEvent.InstanceDetails.Builder details(List<String> key) {
+        return ChangeEvent.InstanceDetails.newBuilder().setNode(key.get(1)).setId(key.get(2));
+    }
+
+    private static String shortened(String output) {
+        return output.codePointCount(0, output.length()) <= OUTPUT_CHARS
+                ? output
+                : output.substring(0, output.offsetByCodePoints(0, OUTPUT_CHARS));
+    }
+}

@@ -1,0 +1,36 @@
+package dev.store.server.kernel.settings;
+
+import dev.store.api.Limits;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** The password in {@code access.root-password-file}. */
+public record RootPassword(String text) {
+    static final String EXPECTED = "a file with one line of " + Limits.PASSWORD_BYTES_MIN + " to "
+            + Limits.PASSWORD_BYTES_MAX + " bytes of UTF-8";
+
+    /** Reads the file without its byte order mark and its final line break. */
+    static RootPassword read(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            ByteBuffer bytes = ByteBuffer.wrap(in.readNBytes(2 * Limits.PASSWORD_BYTES_MAX));
+            String content = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
+            return new RootPassword(content.replaceAll("\\A\\uFEFF|\\r?\\n\\z", ""));
+        }
+    }
+
+    boolean isValid() {
+        int bytes = text.getBytes(StandardCharsets.UTF_8).length;
+        return bytes >= Limits.PASSWORD_BYTES_MIN
+                && bytes <= Limits.PASSWORD_BYTES_MAX
+                && text.chars().noneMatch(Character::isISOControl);
+    }
+
+    @Override
+    public String toString() {
+        return "(hidden)";
+    }
+}

@@ -1,0 +1,92 @@
+package dev.store.server.mesh.traffic;
+
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.SubscriptionCommand;
+import dev.store.server.discovery.directory.ServiceDirectory;
+import dev.store.server.kernel.metrics.MetricsCollector;
+import dev.store.server.kernel.module.Ports;
+import dev.store.server.kernel.module.ServerContext;
+import dev.store.server.kernel.module.ServerModule;
+import dev.store.server.kernel.records.RecordView;
+import dev.store.server.mesh.policy.PolicyParser;
+import dev.store.server.mesh.policy.PolicyView;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** The server module for traffic policies. */
+public final class TrafficModule implements ServerModule {
+    private final PolicyParser parser;
+    private final PolicyView policies;
+    private final ServiceDirectory services;
+    private volatile @Nullable PolicyWatches watches;
+
+    /**
+     * Creates the module.
+     *
+     * @param parser parses policies
+     * @param policies the view of all policies, which other modules share
+     * @param services the known services
+     */
+    public TrafficModule(PolicyParser parser, PolicyView policies, ServiceDirectory services) {
+        this.parser = parser;
+        this.policies = policies;
+        this.services = services;
+    }
+
+    @Override
+    public List<RecordView> views() {
+        return List.of(policies);
+    }
+
+    @Override
+    public void open(ServerContext context, Ports ports) {
+        RouteExplainer explainer = new RouteExplainer(
+                parser,
+                policies,
+                services,
+                context.authorizer(),
+                context.settings().tls().proxies().verifiesInstances());
+        PolicyWatches opened = new PolicyWatches(policies, context);
+        policies.listen(opened);
+        SubscriberSurvey survey = new SubscriberSurvey(ports.topics().clients(), policies, context);
+        TrafficService service = new TrafficService(
+                policies,
+                context.records(),
+                context.headers(),
+                explainer,
+                opened,
+                survey,
+                context.threads().watches());
+        watches = opened;
+        ports.topics().add(SubscriptionCommand.CommandCase.TRAFFIC, service.topic());
+        ports.grpc().add(service.bound());
+        ports.grpc().addInternal(survey);
+    }
+
+    /** The view of all policies. */
+    public PolicyView policies() {
+        return policies;
+    }
+
+    @Override
+    public void measure(MetricsCollector metrics) {
+        metrics.gauge("store_traffic_policies", "Number of services with a traffic policy.", policies.count())
+                .gauge(
+                        "store_traffic_watches",
+                        "Number of open traffic policy watches.",
+                        Objects.requireNonNull(watches).count());
+    }
+
+    @Override
+    public void onLeaderLost(StoreException cause) {
+        Objects.requireNonNull(watches).closeAll(cause);
+    }
+
+    @Override
+    public void stop() {
+        if (watches != null) {
+            watches.stop();
+        }
+    }
+}

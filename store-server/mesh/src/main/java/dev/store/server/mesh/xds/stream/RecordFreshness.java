@@ -1,0 +1,38 @@
+package dev.store.server.mesh.xds.stream;
+
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.server.kernel.records.Records;
+import java.util.concurrent.CompletableFuture;
+
+/** Reports the freshness of the in-memory views from which xDS resources are built. */
+public record RecordFreshness(Records records) implements XdsContext.Freshness {
+    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
+    @Override
+    public long reached() {
+        return records.reached();
+    }
+
+    /**
+     * The views first catch up with this member's applied state. Otherwise a proxy that starts right after a publication could get
+     * an empty first response, and report that it is ready without its listeners.
+     *
+     * <p>A client that has seen a later revision comes from a member that is further ahead, or from a cluster that no longer exists.
+     * Waiting for its revision would lock it out in the second case. A linearizable read is right in both cases: afterwards the views
+     * include every revision that this cluster has shown to any client.
+     */
+    @Override
+    public CompletableFuture<Long> atLeast(long revision) {
+        boolean reached = revision <= Math.max(0, records.reached());
+        if (!reached) {
+            return records.fresh(ReadOptions.getDefaultInstance());
+        }
+        return records.reads()
+                .fresh(LOCAL)
+                .thenCompose(applied -> records.fresh(
+                        LOCAL.toBuilder().setAtLeastRevision(applied).build()));
+    }
+}

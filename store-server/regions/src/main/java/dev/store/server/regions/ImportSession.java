@@ -1,0 +1,215 @@
+package dev.store.server.regions;
+
+import com.google.common.collect.Lists;
+import dev.store.api.client.Calls;
+import dev.store.api.client.ResumingStream;
+import dev.store.api.client.RetryTable;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.KnownCopy;
+import dev.store.api.v1.RegionExportRequest;
+import dev.store.api.v1.RegionExportResponse;
+import dev.store.api.v1.RegionLink;
+import dev.store.api.v1.RegionsGrpc;
+import dev.store.raft.v1.RegionSyncRecord;
+import dev.store.server.discovery.regions.CopyProgress;
+import dev.store.server.discovery.regions.ImportFence;
+import dev.store.server.regions.copy.CopiedData;
+import dev.store.server.regions.copy.WentBack;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Copies one part of an import while this member leads and the link and the import stay the same.
+ *
+ * <p>It asks for the next changes only after it has written the last ones, so it holds one response at a time, and changes that follow each
+ * other quickly share a write. A new stream starts from what the copy has, and not from a saved position. After a write has failed, the
+ * session ends, because that write could still be applied; the next session fences it.
+ *
+ * <p>The client's reconnect loop runs the methods one at a time, so the fields need no lock.
+ */
+final class ImportSession implements ResumingStream.Owner<RegionExportRequest, RegionExportResponse> {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ImportSession.class);
+
+    /** A source that takes longer for one response is left for another member. */
+    private static final long RESPONSE_NANOS = Duration.ofSeconds(12).toNanos();
+
+    private static final Duration REFUSED_DELAY = Duration.ofSeconds(2);
+
+    private final RegionLink link;
+    private final Calls source;
+    private final CopiedData data;
+    private final ImportFence fence;
+    private final CopyProgress.Tracker progress;
+    private final ResumingStream<RegionExportRequest, RegionExportResponse> loop;
+
+    private Calls.@Nullable Stream<RegionExportRequest> stream;
+    private CopiedData.@Nullable Importer importer;
+    private Iterator<List<KnownCopy>> known = Collections.emptyIterator();
+    private long askedNanos;
+    private long roundNanos;
+    private long seenRevision;
+    private boolean complete;
+
+    private boolean compared;
+
+    ImportSession(
+            RegionLink link,
+            Calls source,
+            CopiedData data,
+            ImportFence fence,
+            CopyProgress.Tracker progress,
+            Executor executor) {
+        this.link = link;
+        this.source = source;
+        this.data = data;
+        this.fence = fence;
+        this.progress = progress;
+        this.seenRevision = fence.sync().getSourceRevision();
+        this.loop = new ResumingStream<>(source, RetryTable.SUBSCRIPTION, executor, this);
+    }
+
+    /** It blocks. */
+    void start() {
+        writing(() -> {
+            fence.acquire();
+            loop.start();
+        });
+    }
+
+    void close() {
+        loop.end(null);
+    }
+
+    boolean hasEnded() {
+        return loop.ended();
+    }
+
+    /** Call it about once a second, from any thread. */
+    void tick() {
+        loop.execute(() -> {
+            if (stream != null && System.nanoTime() - askedNanos > RESPONSE_NANOS) {
+                stream.leave();
+                stream = null;
+            }
+            writing(this::recordProgress);
+        });
+    }
+
+    @Override
+    public Calls.Stream<RegionExportRequest> open(Calls.StreamListener<RegionExportResponse> listener) {
+        importer = data.importer(fence);
+        known = Lists.partition(importer.known(), Exports.KNOWN_PER_REQUEST).iterator();
+        Calls.Stream<RegionExportRequest> opened = source.stream(RegionsGrpc.getExportMethod(), listener);
+        stream = opened;
+        ask(true);
+        return opened;
+    }
+
+    private void ask(boolean beginsRound) {
+        askedNanos = System.nanoTime();
+        roundNanos = beginsRound ? askedNanos : roundNanos;
+        RegionExportRequest.Builder request = RegionExportRequest.newBuilder()
+                .setNamespace(fence.id().namespace())
+                .setRegion(link.getRegion())
+                .setHistory(link.getHistory())
+                .setSelection(fence.selection())
+                .setSeenRevision(seenRevision)
+                .addAllKnown(known.hasNext() ? known.next() : List.of());
+        if (stream != null) {
+            stream.send(request.setMoreKnown(known.hasNext()).build());
+        }
+    }
+
+    @Override
+    public void onMessage(RegionExportResponse response) {
+        writing(() -> {
+            CopiedData.Importer copy = Objects.requireNonNull(importer);
+            seenRevision = Math.max(seenRevision, response.getHeader().getRevision());
+            copy.apply(response);
+            if (!response.getMore()) {
+                String problem = copy.finishRound();
+                compared = true;
+                if (problem.isEmpty()) {
+                    // The proof of a replaced session says nothing about the import as it is now.
+                    fence.requireHeld();
+                    complete = true;
+                    progress.proven(roundNanos, response.getEvacuated(), copy.kept());
+                } else {
+                    progress.failed(problem);
+                }
+                recordProgress();
+            }
+            ask(!response.getMore());
+        });
+    }
+
+    /** Writes only when the copy becomes fresh or stale, and every few minutes, so an idle link keeps the log idle. */
+    private void recordProgress() {
+        RegionSyncRecord stored = fence.sync();
+        OptionalLong ageMs = progress.ageMs();
+        RegionSyncRecord.Builder next =
+                stored.toBuilder().setStale(progress.isOverdue() || (stored.getStale() && ageMs.isEmpty()));
+        long provenAtMs = System.currentTimeMillis() - ageMs.orElse(0);
+        if (compared) {
+            next.setAcceptedAt(fence.settings().value().getAcceptedAt());
+        }
+        boolean due = complete && Math.abs(provenAtMs - stored.getProvenAtMs()) > CopyProgress.RECORD_EVERY.toMillis();
+        if (due || !next.build().equals(stored)) {
+            if (ageMs.isPresent()) {
+                next.setProvenAtMs(provenAtMs).setSourceRevision(seenRevision);
+            }
+            fence.record(next.build());
+            if (next.getStale() != stored.getStale()) {
+                LOG.warn(
+                        "{} is {}", fence.id(), next.getStale() ? "stale; see \"store region status\"" : "fresh again");
+            }
+        }
+    }
+
+    private void writing(Runnable action) {
+        try {
+            action.run();
+        } catch (RuntimeException e) {
+            StoreException error = GrpcErrors.fromGrpc(e);
+            if (error.code() == ErrorCode.INTERNAL) {
+                LOG.error("{} has failed", fence.id(), e);
+            }
+            loop.end(error);
+        }
+    }
+
+    /** An operator can cure every error without this cluster noticing, so the loop never gives up. */
+    @Override
+    public @Nullable Duration recover(StoreException error) {
+        return error.code().retryable() ? null : REFUSED_DELAY;
+    }
+
+    @Override
+    public void onInterrupted(StoreException cause) {
+        stream = null;
+        if (WentBack.is(cause) && seenRevision != WentBack.UNREACHABLE_REVISION) {
+            seenRevision = WentBack.UNREACHABLE_REVISION;
+            writing(() -> fence.record(
+                    fence.sync().toBuilder().setSourceRevision(seenRevision).build()));
+        }
+        progress.failed(SourceClients.explain(link.getRegion(), cause));
+    }
+
+    @Override
+    public void onEnded(@Nullable StoreException cause) {
+        if (cause != null && cause.code() != ErrorCode.CANCELED) {
+            progress.failed("the copy cannot be written: " + cause.getMessage());
+        }
+    }
+}

@@ -1,0 +1,216 @@
+package dev.store.server.regions.configuration;
+
+import com.google.common.collect.Sets;
+import dev.store.api.v1.ConfigCanaryStep;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigOrigin;
+import dev.store.api.v1.ConfigSchema;
+import dev.store.api.v1.KnownCopy;
+import dev.store.api.v1.RegionExportResponse;
+import dev.store.api.v1.RegionSelection;
+import dev.store.api.v1.RegionsGrpc;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.configuration.publish.ConfigContext;
+import dev.store.server.configuration.publish.StoredRules;
+import dev.store.server.configuration.request.ConfigRequests;
+import dev.store.server.configuration.request.EntryName;
+import dev.store.server.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.configuration.state.EntryState;
+import dev.store.server.configuration.state.EntryVersion;
+import dev.store.server.regions.copy.CopiedData;
+import dev.store.server.regions.copy.WentBack;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** Sends the changes of the selected groups to another region. A round has the differences to one revision. */
+final class ConfigExporter implements CopiedData.Exporter {
+
+    private static final String METHOD = RegionsGrpc.getExportMethod().getFullMethodName();
+
+    /** Adds one difference to a response, and returns its size. */
+    private interface Difference {
+        int addTo(RegionExportResponse.Builder response, KeyspaceView view);
+    }
+
+    private final ConfigContext context;
+    private final Replica replica;
+    private final String region;
+    private final Caller caller;
+    private final RegionSelection selection;
+
+    // What the receiver has once the queue is empty: the revision of each entry's version, and the checksum of each
+    // schema.
+    private final Map<EntryName, Long> entries = new HashMap<>();
+    private final Map<EntryName, Long> schemas = new HashMap<>();
+
+    private final Deque<Difference> queue = new ArrayDeque<>();
+    private long comparedAt = -1;
+
+    ConfigExporter(ConfigContext context, Replica replica, String region, Caller caller, RegionSelection selection) {
+        this.context = context;
+        this.replica = replica;
+        this.region = region;
+        this.caller = caller;
+        this.selection = selection;
+    }
+
+    @Override
+    public void know(List<KnownCopy> known, RegionExportResponse.Builder response) {
+        try (KeyspaceView view = replica.view()) {
+            for (KnownCopy copy : known) {
+                String[] parts = copy.getName().split("/", 2);
+                if (parts.length < 2 || !selection.getGroupsList().contains(parts[0])) {
+                    throw ConfigRequests.invalid(
+                            "known", ConfigRequests.abbreviate(copy.getName()), "a name in a selected group");
+                }
+                EntryName name = ConfigRequests.entryOrGroup(caller.namespace(), parts[0], parts[1]);
+                EntryState state = copy.getSchema() ? null : context.view().entry(name);
+                EntryVersion newest = state == null ? null : state.newest();
+                if (newest != null
+                        && newest.entry().getRevision() == copy.getVersion()
+                        && newest.entry().getPublishedAtMs() != copy.getPublishedAtMs()) {
+                    throw WentBack.error(region);
+                }
+                if (copy.getSchema() ? context.view().schema(name) != null : state != null) {
+                    (copy.getSchema() ? schemas : entries).put(name, copy.getVersion());
+                } else {
+                    (copy.getSchema() ? schema(name, ConfigSchema.getDefaultInstance()) : missing(name))
+                            .addTo(response, view);
+                }
+            }
+        }
+    }
+
+    @Override
+    public boolean compare() {
+        long changedAt = context.view().groupRevisions().lastChange(caller.namespace(), selection.getGroupsList());
+        if (changedAt == comparedAt) {
+            return false;
+        }
+        GroupStates now = GroupStates.of(context.view(), caller.namespace(), selection.getGroupsList());
+        comparedAt = changedAt;
+        forget(entries, now.entries(), this::missing);
+        forget(schemas, now.schemas(), name -> schema(name, ConfigSchema.getDefaultInstance()));
+        now.entries().forEach((name, entry) -> {
+            long known = Objects.requireNonNullElse(entries.put(name, entry.getRevision()), 0L);
+            if (known > entry.getRevision()) {
+                throw WentBack.error(region);
+            }
+            if (known != entry.getRevision()) {
+                queue.add(version(name, entry));
+            }
+        });
+        now.schemas().forEach((name, schema) -> {
+            if (!Objects.equals(schemas.put(name, GroupStates.checksum(schema)), GroupStates.checksum(schema))) {
+                queue.add(schema(name, schema));
+            }
+        });
+        return !queue.isEmpty();
+    }
+
+    private void forget(Map<EntryName, Long> sent, Map<EntryName, ?> present, Function<EntryName, Difference> removal) {
+        for (EntryName name : List.copyOf(Sets.difference(sent.keySet(), present.keySet()))) {
+            sent.remove(name);
+            queue.add(removal.apply(name));
+        }
+    }
+
+    private Difference version(EntryName name, ConfigEntry newest) {
+        long number = newest.getVersion();
+        if (newest.getSecret() && !selection.getSecretGroupsList().contains(name.group())) {
+            return (response, view) -> add(
+                    response,
+                    ConfigEntry.newBuilder()
+                            .setKey(name.toKey())
+                            .setMasked(true)
+                            .build());
+        }
+        return (response, view) -> {
+            ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
+            return add(
+                    response,
+                    exported(context.secrets().reveal(caller, METHOD, stored, name, stored.version(name, number))));
+        };
+    }
+
+    /** Only a recorded deletion is one. An entry that was purged, or that this history never had, is merely absent. */
+    private Difference missing(EntryName name) {
+        return (response, view) -> {
+            ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
+            ConfigRecord head = stored.find(name).orElse(ConfigRecord.getDefaultInstance());
+            if (head.getNewestVersion() == 0) {
+                response.addAbsent(name.toKey());
+                return name.toKey().getSerializedSize();
+            }
+            // If the entry has been published again meanwhile, the next round sends it.
+            ConfigEntry deletion = stored.findVersion(name, head.getNewestVersion())
+                    .filter(ConfigEntry::getDeleted)
+                    .orElse(ConfigEntry.newBuilder()
+                            .setKey(name.toKey())
+                            .setDeleted(true)
+                            .build());
+            return add(response, exported(deletion));
+        };
+    }
+
+    private ConfigEntry exported(ConfigEntry version) {
+        ConfigEntry.Builder entry = version.toBuilder()
+                .setMasked(false)
+                .clearFromAddress()
+                .clearCanarySteps()
+                .setOrigin(ConfigOrigin.newBuilder()
+                        .setRegion(region)
+                        .setVersion(version.getVersion())
+                        .setRevision(version.getRevision())
+                        .setPublishedAtMs(version.getPublishedAtMs())
+                        .setPrincipal(version.getPrincipal()));
+        // A canary version can be approved at a later step.
+        version.getCanaryStepsList().stream()
+                .filter(ConfigCanaryStep::hasReview)
+                .forEach(step -> entry.setReview(step.getReview()));
+        return entry.build();
+    }
+
+    private static int add(RegionExportResponse.Builder response, ConfigEntry entry) {
+        response.addEntries(entry);
+        return entry.getSerializedSize();
+    }
+
+    private static Difference schema(EntryName name, ConfigSchema schema) {
+        return (response, view) -> {
+            response.addSchemas(schema.toBuilder().setGroup(name.group()).setName(name.name()));
+            if (new StoredRules(view, name.namespace()).includes(name.group())
+                    && !response.getReviewedGroupsList().contains(name.group())) {
+                response.addReviewedGroups(name.group());
+            }
+            return schema.getSerializedSize() + name.toKey().getSerializedSize();
+        };
+    }
+
+    @Override
+    public boolean fill(RegionExportResponse.Builder response) {
+        if (queue.isEmpty()) {
+            return false;
+        }
+        try (KeyspaceView view = replica.view()) {
+            long bytes = 0;
+            while (!queue.isEmpty() && bytes < CopiedData.RESPONSE_BYTES) {
+                bytes += queue.remove().addTo(response, view);
+            }
+        }
+        return !queue.isEmpty();
+    }
+
+    @Override
+    public int size() {
+        return entries.size() + schemas.size();
+    }
+}

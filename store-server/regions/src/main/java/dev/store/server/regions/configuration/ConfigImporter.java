@@ -1,0 +1,248 @@
+package dev.store.server.regions.configuration;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import com.google.protobuf.Message;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.error.StoreException;
+import dev.store.api.plan.PlanSource;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigOrigin;
+import dev.store.api.v1.ConfigSchema;
+import dev.store.api.v1.KnownCopy;
+import dev.store.api.v1.RegionExportResponse;
+import dev.store.server.configuration.publish.ConfigContext;
+import dev.store.server.configuration.request.ConfigRequests;
+import dev.store.server.configuration.request.EntryName;
+import dev.store.server.discovery.regions.ImportFence;
+import dev.store.server.kernel.quota.Quotas;
+import dev.store.server.regions.copy.CopiedData;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Collects the changes of another region's groups, and releases them at the end of a round. A group whose changes this cluster refuses is
+ * held as a whole, and tried again, while the others go on.
+ */
+final class ConfigImporter implements CopiedData.Importer {
+
+    private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
+    private static final int MAX_KEPT = 100;
+
+    /** A round with more content than this is released in several parts. */
+    private static final long MAX_PENDING_BYTES = Runtime.getRuntime().maxMemory() / 32;
+
+    private final ConfigContext context;
+    private final ImportFence fence;
+    private final CopyRelease release;
+    private final String namespace;
+
+    // The changes that are not released yet.
+    private final Map<EntryName, ConfigEntry> entries = new TreeMap<>();
+    private final Map<EntryName, ConfigSchema> schemas = new TreeMap<>();
+
+    private final Set<String> reviewedGroups = new HashSet<>();
+
+    /** The entries that the source no longer provides, and why. */
+    private final Map<EntryName, String> kept = new TreeMap<>();
+
+    /** For a group with unreleased changes: the groups that were published together with those, and itself. */
+    private final Map<String, Set<String>> tied = new HashMap<>();
+
+    private String held = "";
+    private boolean changed;
+    private long triedAt;
+    private long triedNanos;
+
+    ConfigImporter(ConfigContext context, Quotas quotas, ImportFence fence) {
+        this.context = context;
+        this.fence = fence;
+        this.namespace = fence.id().namespace();
+        this.release = new CopyRelease(context, quotas, fence, reviewedGroups);
+    }
+
+    @Override
+    public List<KnownCopy> known() {
+        GroupStates local =
+                GroupStates.of(context.view(), namespace, fence.selection().getGroupsList());
+        List<KnownCopy> known = new ArrayList<>();
+        local.entries()
+                .forEach((name, entry) -> known.add(KnownCopy.newBuilder()
+                        .setName(name.toString())
+                        .setPublishedAtMs(entry.getOrigin().getPublishedAtMs())
+                        .setVersion(
+                                fence.isAccepted(name.group())
+                                        ? 0
+                                        : entry.getOrigin().getRevision())
+                        .build()));
+        known.addAll(local.knownSchemas());
+        return known;
+    }
+
+    @Override
+    public void apply(RegionExportResponse response) {
+        for (ConfigEntry entry : response.getEntriesList()) {
+            EntryName name = selected(entry.getKey());
+            if (entry.getMasked()) {
+                keep(name, "is now a secret there, which the import does not copy");
+            } else {
+                kept.remove(name);
+                entries.put(name, entry);
+            }
+        }
+        response.getAbsentList().forEach(key -> keep(selected(key), "is missing there, without a recorded deletion"));
+        for (ConfigSchema schema : response.getSchemasList()) {
+            ConfigKey key = ConfigKey.newBuilder()
+                    .setGroup(schema.getGroup())
+                    .setName(schema.getName())
+                    .build();
+            schemas.put(selected(key), schema);
+            reviewedGroups.remove(schema.getGroup());
+        }
+        reviewedGroups.addAll(response.getReviewedGroupsList());
+        if (response.getMore() && pendingBytes() > MAX_PENDING_BYTES) {
+            release();
+        }
+        if (!held.isEmpty() && pendingBytes() > 2 * MAX_PENDING_BYTES) {
+            throw new StoreException(ErrorCode.LINK_FAILED, held);
+        }
+    }
+
+    private EntryName selected(ConfigKey key) {
+        if (!fence.selection().getGroupsList().contains(key.getGroup())) {
+            throw new StoreException(ErrorCode.LINK_FAILED, "the source sent a group that is not selected");
+        }
+        changed = true;
+        return ConfigRequests.entryOrGroup(namespace, key.getGroup(), key.getName());
+    }
+
+    /** Absence is not deletion, unless an operator has seen it and agreed. */
+    private void keep(EntryName name, String reason) {
+        entries.remove(name);
+        if (fence.isAccepted(name.group())) {
+            ConfigOrigin origin =
+                    ConfigOrigin.newBuilder().setRegion(fence.id().region()).build();
+            entries.put(
+                    name,
+                    ConfigEntry.newBuilder()
+                            .setKey(name.toKey())
+                            .setDeleted(true)
+                            .setOrigin(origin)
+                            .build());
+        } else if (context.view().entry(name) != null) {
+            kept.put(name, reason);
+        }
+    }
+
+    private long pendingBytes() {
+        return Stream.<Message>concat(entries.values().stream(), schemas.values().stream())
+                .mapToLong(Message::getSerializedSize)
+                .sum();
+    }
+
+    @Override
+    public String finishRound() {
+        boolean mayPass =
+                GroupStates.revision(context.view()) != triedAt || System.nanoTime() - triedNanos > RETRY_NANOS;
+        if (changed || (!held.isEmpty() && mayPass)) {
+            release();
+        }
+        return held;
+    }
+
+    /** Tries all groups together first, and then those that no publication ties to a held one. */
+    private void release() {
+        changed = false;
+        triedAt = GroupStates.revision(context.view());
+        Set<String> groups = pendingGroups();
+        held = "";
+        if (!groups.isEmpty() && !release(groups) && groups.size() > 1) {
+            Set<Set<String>> units = tie(groups);
+            while (units.removeIf(this::release)) {
+                held = "";
+            }
+        }
+        tied.keySet().retainAll(pendingGroups());
+        triedNanos = System.nanoTime();
+    }
+
+    /** Returns the smallest sets of groups that can be released apart. A tie outlasts the versions that made it. */
+    private Set<Set<String>> tie(Set<String> groups) {
+        groups.forEach(group -> tied.putIfAbsent(group, Set.of(group)));
+        Map<Long, String> byRevision = new HashMap<>();
+        entries.forEach((name, entry) -> {
+            long revision = entry.getOrigin().getRevision();
+            String other = revision == 0 ? null : byRevision.putIfAbsent(revision, name.group());
+            Set<String> own = tied.getOrDefault(name.group(), Set.of());
+            if (other != null && !own.contains(other)) {
+                Set<String> both = new TreeSet<>(Sets.union(own, tied.getOrDefault(other, Set.of())));
+                both.forEach(group -> tied.put(group, both));
+            }
+        });
+        return groups.stream().map(tied::get).collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    private Set<String> pendingGroups() {
+        return Stream.concat(entries.keySet().stream(), dueSchemas().keySet().stream())
+                .map(EntryName::group)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** A schema has no recorded deletion, so its removal waits as long as entries of its group are merely absent. */
+    private Map<EntryName, ConfigSchema> dueSchemas() {
+        Set<String> doubtful = kept.keySet().stream().map(EntryName::group).collect(Collectors.toSet());
+        return Maps.filterValues(
+                schemas, schema -> !schema.getSchema().isEmpty() || !doubtful.contains(schema.getGroup()));
+    }
+
+    private boolean release(Set<String> groups) {
+        Map<EntryName, ConfigEntry> someEntries = Maps.filterKeys(entries, name -> groups.contains(name.group()));
+        Map<EntryName, ConfigSchema> someSchemas = Maps.filterKeys(dueSchemas(), name -> groups.contains(name.group()));
+        try {
+            release.write(someEntries, someSchemas);
+        } catch (StoreException | CompletionException e) {
+            StoreException error = GrpcErrors.fromGrpc(e);
+            if (error.code().outcome() != ErrorCode.Outcome.DEFINITE) {
+                throw e;
+            }
+            changed |= error.code().retryable();
+            held = "group " + String.join(", ", groups) + " is held: " + explain(error);
+            return false;
+        }
+        someEntries.clear();
+        someSchemas.clear();
+        return true;
+    }
+
+    /** The advice for a publisher, which follows the cause, does not apply to a copy. */
+    private static String explain(StoreException error) {
+        String message = String.valueOf(error.getMessage());
+        return error.code() == ErrorCode.PLACEHOLDER_UNRESOLVED
+                ? message.replaceFirst("; to make the change anyway.*", "")
+                        + "; publish or import the missing entry here, and a secret with --secrets"
+                : message;
+    }
+
+    @Override
+    public List<String> kept() {
+        return Stream.concat(
+                        kept.entrySet().stream().map(entry -> entry.getKey() + " " + entry.getValue()),
+                        schemas.values().stream()
+                                .map(schema -> "schema " + PlanSource.name(schema) + " is missing there"))
+                .limit(MAX_KEPT)
+                .toList();
+    }
+}

@@ -1,0 +1,142 @@
+package dev.store.server.regions.configuration;
+
+import dev.store.api.format.ConfigTypes;
+import dev.store.api.v1.ConfigApplyRequest;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigPlanItem;
+import dev.store.api.v1.ConfigPlanRequest;
+import dev.store.api.v1.ConfigSchema;
+import dev.store.api.v1.ConfigSource;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.v1.CommandResult;
+import dev.store.server.configuration.plan.Planner;
+import dev.store.server.configuration.publish.Clearance;
+import dev.store.server.configuration.publish.ConfigContext;
+import dev.store.server.configuration.publish.OptimisticTxnRunner;
+import dev.store.server.configuration.publish.Release;
+import dev.store.server.configuration.request.EntryName;
+import dev.store.server.configuration.schema.AttachedSchema;
+import dev.store.server.configuration.state.EntryState;
+import dev.store.server.configuration.state.EntryVersion;
+import dev.store.server.discovery.regions.ImportFence;
+import dev.store.server.kernel.quota.Quotas;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Writes copied versions as a release: the planner validates the resulting state and orders the steps, as for {@code config apply}. It
+ * blocks.
+ *
+ * @param reviewedGroups the groups whose schemas change only with an approval at their home
+ */
+record CopyRelease(ConfigContext context, Quotas quotas, ImportFence fence, Set<String> reviewedGroups) {
+
+    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
+    /** Skips what the copy already has, so it can be repeated after a failure. */
+    void write(Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSchema> schemas) {
+        ConfigSource.Builder source = ConfigSource.newBuilder();
+        List<ConfigPlanItem> items = new ArrayList<>();
+        entries.forEach((name, entry) -> change(name, entry, source).ifPresent(items::add));
+        schemas.forEach((name, schema) -> change(name, schema, source).ifPresent(items::add));
+        if (items.isEmpty()) {
+            return;
+        }
+        Clearance clearance = new HomeReviews(Map.copyOf(entries), fence, reviewedGroups);
+        List<EntryName> names = items.stream()
+                .map(item -> EntryName.of(fence.id().namespace(), item.getKey()))
+                .toList();
+        // A refusal in a later step would leave half of a publication.
+        var _ = clearance.admit(context.records()
+                .reads()
+                .large(
+                        LOCAL,
+                        view -> names.stream()
+                                .filter(context.approvalRules(view, fence.id().namespace())::covers)
+                                .toList())
+                .join());
+        boolean force = names.stream().allMatch(name -> HomeReviews.isOverridden(fence, name));
+        ConfigPlanRequest options =
+                ConfigPlanRequest.newBuilder().setOverride(true).setForce(force).build();
+        Caller job = fence.id().job();
+        for (ConfigApplyRequest.Builder step :
+                new Planner(context, quotas, job, options, List.of(source.build())).steps(items)) {
+            Release release = new Release(context, job, step.setForce(force).build(), false);
+            fence.awaitViews(
+                    context.txnRunner().run(job, fenced(release), clearance).join());
+        }
+    }
+
+    private Optional<ConfigPlanItem> change(EntryName name, ConfigEntry entry, ConfigSource.Builder source) {
+        EntryState state = context.view().entry(name);
+        EntryVersion present = state == null || !state.exists() ? null : state.newest();
+        ConfigPlanItem.Builder item =
+                ConfigPlanItem.newBuilder().setKey(name.toKey()).setExpected(present == null ? 0 : present.number());
+        if (entry.getDeleted()) {
+            return Optional.of(
+                            item.setAction(ConfigPlanItem.Action.ACTION_DELETE).build())
+                    .filter(any -> present != null);
+        }
+        if (present != null && present.entry().getOrigin().equals(entry.getOrigin())) {
+            return Optional.empty();
+        }
+        ConfigDraft.Builder draft = ConfigTypes.copy(entry, ConfigDraft.newBuilder())
+                .setKey(name.toKey())
+                .putAllLabels(entry.getLabelsMap())
+                .setDescription(entry.getDescription())
+                .setSecret(entry.getSecret());
+        source.addDrafts(draft.clone().setContent(entry.getContent()));
+        return Optional.of(item.setAction(
+                        present == null ? ConfigPlanItem.Action.ACTION_CREATE : ConfigPlanItem.Action.ACTION_UPDATE)
+                .setDraft(draft.setPlain(!entry.getSecret()))
+                .build());
+    }
+
+    private Optional<ConfigPlanItem> change(EntryName name, ConfigSchema schema, ConfigSource.Builder source) {
+        AttachedSchema attached = context.view().schema(name);
+        ConfigSchema present = attached == null ? ConfigSchema.getDefaultInstance() : attached.toProto();
+        if (present.getSchema().equals(schema.getSchema())) {
+            return Optional.empty();
+        }
+        if (!schema.getSchema().isEmpty()) {
+            source.addSchemas(schema);
+        }
+        return Optional.of(ConfigPlanItem.newBuilder()
+                .setKey(name.toKey())
+                .setSchema(true)
+                .setExpected(present.getRevision())
+                .setAction(
+                        schema.getSchema().isEmpty()
+                                ? ConfigPlanItem.Action.ACTION_DELETE
+                                : ConfigPlanItem.Action.ACTION_UPDATE)
+                .build());
+    }
+
+    /** The result is the revision of the write. */
+    private OptimisticTxnRunner.Change<Long> fenced(Release release) {
+        return new OptimisticTxnRunner.Change<>() {
+            @Override
+            public CompletableFuture<OptimisticTxnRunner.Plan<Long>> plan(long revision) {
+                fence.requireHeld();
+                return release.plan(revision)
+                        .thenApply(plan ->
+                                OptimisticTxnRunner.Plan.of(fence.guard(Objects.requireNonNull(plan.command()))));
+            }
+
+            @Override
+            public Long response(CommandResult result) {
+                return release.response(result).getHeader().getRevision();
+            }
+        };
+    }
+}

@@ -1,5 +1,0 @@
-/** Parses and evaluates the expressions of Consul's {@code ?filter=} parameter. */
-@NullMarked
-package dev.store.server.compat.consul.filter;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Consul's key-value routes: {@code /v1/kv/} and {@code /v1/txn}. */
-@NullMarked
-package dev.store.server.compat.consul.kv;
-
-import org.jspecify.annotations.NullMarked;

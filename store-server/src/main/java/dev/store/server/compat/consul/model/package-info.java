@@ -1,8 +1,0 @@
-/**
- * Maps Consul's keys, sessions, services, checks and nodes to Store's keys, leases and instances, and back. These
- * classes make no calls.
- */
-@NullMarked
-package dev.store.server.compat.consul.model;
-
-import org.jspecify.annotations.NullMarked;

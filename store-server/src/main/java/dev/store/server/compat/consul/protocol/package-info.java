@@ -1,5 +1,0 @@
-/** The HTTP conventions of Consul's API: query parameters, Go's JSON and duration syntax, responses and errors. */
-@NullMarked
-package dev.store.server.compat.consul.protocol;
-
-import org.jspecify.annotations.NullMarked;

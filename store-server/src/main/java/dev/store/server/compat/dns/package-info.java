@@ -1,8 +1,0 @@
-/**
- * The DNS protocol adapter, which resolves service and node names. It is read-only, and serves the registry's in-memory
- * view.
- */
-@NullMarked
-package dev.store.server.compat.dns;
-
-import org.jspecify.annotations.NullMarked;

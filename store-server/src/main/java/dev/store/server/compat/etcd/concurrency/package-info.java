@@ -1,5 +1,0 @@
-/** etcd's Lock and Election services, and the wait queue that both use. */
-@NullMarked
-package dev.store.server.compat.etcd.concurrency;
-
-import org.jspecify.annotations.NullMarked;

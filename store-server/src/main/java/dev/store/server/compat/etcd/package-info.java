@@ -1,8 +1,0 @@
-/**
- * The protocol adapter for etcd's v3 API. It has no state of its own: its keys are the ordinary keys of the default
- * namespace.
- */
-@NullMarked
-package dev.store.server.compat.etcd;
-
-import org.jspecify.annotations.NullMarked;

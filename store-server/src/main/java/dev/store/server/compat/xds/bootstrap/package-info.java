@@ -1,5 +1,0 @@
-/** Generates the bootstrap files of gRPC applications and of Envoy. */
-@NullMarked
-package dev.store.server.compat.xds.bootstrap;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Translates a gateway into the listeners, filters, routes and clusters of the Envoy that runs it. */
-@NullMarked
-package dev.store.server.compat.xds.gateway;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-/**
- * Builds and caches xDS resources (listeners, routes, clusters, endpoints and secrets) from services and traffic
- * policies.
- */
-@NullMarked
-package dev.store.server.compat.xds.resource;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The protocol adapter for ZooKeeper's clients. docs/adr/0042 explains its design. */
-@NullMarked
-package dev.store.server.compat.zookeeper;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The module that serves the JSON API and the web console. */
-@NullMarked
-package dev.store.server.console;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Serves the files of the web console. */
-@NullMarked
-package dev.store.server.console.ui;
-
-import org.jspecify.annotations.NullMarked;

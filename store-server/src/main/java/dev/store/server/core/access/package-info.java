@@ -1,5 +1,0 @@
-/** The storage of users, roles, tokens and logins, shared by all interfaces. */
-@NullMarked
-package dev.store.server.core.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Authentication and authorization (RBAC) of client requests on every interface, and the hooks for the audit log. */
-@NullMarked
-package dev.store.server.core.auth;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** A node's health endpoints: the gRPC health service and the HTTP probes. */
-@NullMarked
-package dev.store.server.core.health;
-
-import org.jspecify.annotations.NullMarked;

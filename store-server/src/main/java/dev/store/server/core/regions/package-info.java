@@ -1,5 +1,0 @@
-/** What the services and adapters share about other regions: links, imports, and the parts of a copy. */
-@NullMarked
-package dev.store.server.core.regions;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Streams snapshots of the whole state to clients, in any protocol. */
-@NullMarked
-package dev.store.server.core.snapshot;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Subscriptions that are independent of their stream, so that one stream can carry many. */
-@NullMarked
-package dev.store.server.core.subscription;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Connection handling below gRPC: protocol detection, and the hand-over of HTTP/1 connections to the HTTP server. */
-@NullMarked
-package dev.store.server.core.transport;
-
-import org.jspecify.annotations.NullMarked;

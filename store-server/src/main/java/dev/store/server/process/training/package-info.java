@@ -1,5 +1,0 @@
-/** The training run that records which classes a node loads, for the JVM's class archive (AOT cache). */
-@NullMarked
-package dev.store.server.process.training;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The access control service (RBAC), and authentication through external identity providers. */
-@NullMarked
-package dev.store.server.service.access;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The audit log: administrative actions, logins and denials, as JSON lines in a local file. */
-@NullMarked
-package dev.store.server.service.audit;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,8 +1,0 @@
-package dev.store.server.service.backup;
-
-import java.io.IOException;
-
-/** A piece of work on a target. */
-interface Step {
-    void run() throws IOException;
-}

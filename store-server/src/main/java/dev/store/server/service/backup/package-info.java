@@ -1,5 +1,0 @@
-/** Continuous backup of snapshots and the Raft log, and the rebuilding of the state at any moment from them (ADR 0044). */
-@NullMarked
-package dev.store.server.service.backup;
-
-import org.jspecify.annotations.NullMarked;

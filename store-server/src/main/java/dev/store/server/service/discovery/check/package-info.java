@@ -1,5 +1,0 @@
-/** Health checks that members run: HTTP, TCP and gRPC probes, and alias checks. */
-@NullMarked
-package dev.store.server.service.discovery.check;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Registry writes: registration, heartbeats, check results and the removal of critical instances. */
-@NullMarked
-package dev.store.server.service.discovery.registry;
-
-import org.jspecify.annotations.NullMarked;

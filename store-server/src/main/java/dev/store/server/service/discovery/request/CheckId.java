@@ -1,4 +1,0 @@
-package dev.store.server.service.discovery.request;
-
-/** Identifies a health check within the cluster. */
-public record CheckId(String namespace, InstanceKey instance, String check) {}

@@ -1,5 +1,0 @@
-/** The in-memory view of services, with immutable snapshots and their encoded forms. */
-@NullMarked
-package dev.store.server.service.discovery.view;
-
-import org.jspecify.annotations.NullMarked;

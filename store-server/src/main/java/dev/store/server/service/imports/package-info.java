@@ -1,5 +1,0 @@
-/** The import of another system's keys and znodes, with their metadata. */
-@NullMarked
-package dev.store.server.service.imports;
-
-import org.jspecify.annotations.NullMarked;

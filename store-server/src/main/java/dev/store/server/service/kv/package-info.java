@@ -1,5 +1,0 @@
-/** The {@code store.v1} services for keys, leases and watches. Each is a thin layer over the replica. */
-@NullMarked
-package dev.store.server.service.kv;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Cluster administration: membership, status, hashes and snapshots. */
-@NullMarked
-package dev.store.server.service.maintenance;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Links to the clusters of other regions: their administration, the leader's imports, and the exports to those clusters. */
-@NullMarked
-package dev.store.server.service.regions;
-
-import org.jspecify.annotations.NullMarked;
