@@ -65,11 +65,19 @@ def stage_of(test: JavaTest) -> str:
     return "integration" if "full" in test.tags else "verify"
 
 
+def modules_of(project: Path) -> Iterator[Path]:
+    """The directories of the modules that a project lists, and of theirs."""
+    for name in re.findall(r"<module>(.*)</module>", (project / "pom.xml").read_text(encoding="utf-8")):
+        if (project / name / "pom.xml").exists():
+            yield project / name
+            yield from modules_of(project / name)
+
+
 def could_run(test: JavaTest) -> bool:
     """Whether the class has a name that Surefire or Failsafe selects, in a module of the build that has that plugin."""
     name = test.class_name.partition("$")[0]
     module = str(test.file).partition("/src/test/java/")[0]
-    if f"<module>{module}</module>" not in Path("pom.xml").read_text(encoding="utf-8"):
+    if Path(module) not in modules_of(Path()):
         return False
     pom = Path(module, "pom.xml").read_text(encoding="utf-8")
     if name.endswith("IT"):

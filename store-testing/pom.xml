@@ -15,7 +15,7 @@
   <description>An embedded Store for tests, with a JUnit extension and Spring Boot test support</description>
 
   <properties>
-    <server.build>${project.basedir}/../store-server/target</server.build>
+    <server.build>${project.basedir}/../store-server/node/target</server.build>
     <server.resources>${project.build.outputDirectory}/dev/store/testing/server</server.resources>
   </properties>
 
@@ -84,7 +84,7 @@
               <target>
                 <delete dir="${server.resources}/lib"/>
                 <copy todir="${server.resources}/lib">
-                  <fileset dir="${server.build}/dist/lib" includes="*.jar"/>
+                  <fileset dir="${project.basedir}/../store-server/target/dist/lib" includes="*.jar"/>
                 </copy>
                 <pathconvert property="server.jars" pathsep="&#10;">
                   <sort>

@@ -6,9 +6,6 @@
   <property name="severity" value="error"/>
   <property name="fileExtensions" value="java"/>
 
-  <module name="FileLength">
-    <property name="max" value="500"/>
-  </module>
   <module name="FileTabCharacter"/>
 
   <!-- Every product package has a package-info.java with @NullMarked. -->

@@ -12,7 +12,7 @@
 
   <artifactId>store-events</artifactId>
   <name>store-events</name>
-  <description>Change events and webhooks</description>
+  <description>The feed of change events</description>
 
   <dependencies>
     <dependency>

@@ -12,7 +12,7 @@
 
   <artifactId>store-mesh</artifactId>
   <name>store-mesh</name>
-  <description>Traffic policies, workload certificates and xDS</description>
+  <description>Traffic policies, gateways and xDS</description>
 
   <dependencies>
     <dependency>

@@ -18,6 +18,8 @@
     <console.path>dev/store/server/node/console/web</console.path>
     <!-- The groups of the console's libraries. Their files are unpacked into this jar, so their jars stay off the class path. -->
     <console.groups>org.mvnpm,org.webjars</console.groups>
+    <!-- The jars of all modules and their libraries. -->
+    <dist>${root}/store-server/target/dist/lib</dist>
   </properties>
 
   <dependencies>
@@ -222,7 +224,7 @@
             <configuration>
               <includeScope>runtime</includeScope>
               <excludeGroupIds>${console.groups}</excludeGroupIds>
-              <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
+              <outputDirectory>${dist}</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
           </execution>
@@ -259,7 +261,7 @@
             </goals>
             <configuration>
               <target>
-                <delete dir="${project.build.directory}/dist/lib"/>
+                <delete dir="${dist}"/>
               </target>
             </configuration>
           </execution>
@@ -273,9 +275,9 @@
               <target>
                 <java sourcefile="${root}/store-dist/src/build/TrimJars.java" fork="true" failonerror="true">
                   <jvmarg value="-XX:TieredStopAtLevel=1"/>
-                  <arg file="${project.build.directory}/dist/lib"/>
+                  <arg file="${dist}"/>
                 </java>
-                <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/dist/lib"/>
+                <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${dist}"/>
                 <!-- Hands the finished jars to bin/store. -->
                 <exec executable="bash" dir="${root}" failonerror="true" failifexecutionfails="false">
                   <arg line="bin/build --record ${project.artifactId} ${maven.build.timestamp}"/>

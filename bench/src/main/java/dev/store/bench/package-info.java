@@ -1,4 +1,16 @@
-/** The {@code bench} command and its subcommands. */
+/**
+ * The {@code bench} command and its subcommands.
+ *
+ * <ul>
+ *   <li>{@code load} generates load
+ *   <li>{@code workload} defines the workloads, which {@code store}, {@code etcd}, {@code consul} and
+ *       {@code zookeeper} implement
+ *   <li>{@code cluster} starts the systems
+ *   <li>{@code compare}, {@code report} and {@code stats} produce results
+ *   <li>{@code age}, {@code fleet}, {@code soak}, {@code xds}, {@code propagation} and {@code micro} are specific
+ *       benchmarks
+ * </ul>
+ */
 @NullMarked
 package dev.store.bench;
 

@@ -22,7 +22,7 @@ public final class ConfigCalls {
         return ConfigGrpc.newBlockingStub(node.channel()).withDeadlineAfter(Duration.ofSeconds(20));
     }
 
-    static ConfigDraft.Builder text(String entry, String content) {
+    public static ConfigDraft.Builder text(String entry, String content) {
         return typed(entry, ConfigType.CONFIG_TYPE_TEXT, content);
     }
 
@@ -30,17 +30,17 @@ public final class ConfigCalls {
         return config(node).publish(release(drafts));
     }
 
-    static ConfigEntry get(Node node, String entry) {
+    public static ConfigEntry get(Node node, String entry) {
         return config(node)
                 .get(ConfigGetRequest.newBuilder().setKey(key(entry)).build())
                 .getEntry();
     }
 
-    static String content(Node node, String entry) {
+    public static String content(Node node, String entry) {
         return get(node, entry).getContent().toStringUtf8();
     }
 
-    static String contentOf(Node node, String entry, long version) {
+    public static String contentOf(Node node, String entry, long version) {
         return config(node)
                 .get(ConfigGetRequest.newBuilder()
                         .setKey(key(entry))
@@ -51,7 +51,7 @@ public final class ConfigCalls {
                 .toStringUtf8();
     }
 
-    static String seenBy(Node node, String entry, ConfigInstance.Builder instance) {
+    public static String seenBy(Node node, String entry, ConfigInstance.Builder instance) {
         return config(node)
                 .get(ConfigGetRequest.newBuilder()
                         .setKey(key(entry))
@@ -62,7 +62,7 @@ public final class ConfigCalls {
                 .toStringUtf8();
     }
 
-    static ConfigInstance.Builder instance(String id) {
+    public static ConfigInstance.Builder instance(String id) {
         return ConfigInstance.newBuilder().setId(id);
     }
 }

@@ -31,7 +31,7 @@ public final class ConsulClient {
      *
      * @param token the caller's token; empty for an anonymous caller
      */
-    ConsulClient(int port, String token) {
+    public ConsulClient(int port, String token) {
         this.token = token;
         url = "http://127.0.0.1:" + port + "/v1/";
     }

@@ -85,7 +85,7 @@ public final class DiscoveryCalls {
         return resolve(member, ResolveRequest.newBuilder().setService(service));
     }
 
-    static ResolveResponse resolve(Node member, ResolveRequest.Builder request) {
+    public static ResolveResponse resolve(Node member, ResolveRequest.Builder request) {
         return member.discovery()
                 .resolve(request.setRead(ReadOptions.getDefaultInstance()).build());
     }

@@ -28,12 +28,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 
 /** An identity provider on loopback that serves documents over HTTPS. */
-final class MockIssuer implements AutoCloseable {
+public final class MockIssuer implements AutoCloseable {
     private final HttpsServer server;
     private final Map<String, Map<String, ?>> documents = new ConcurrentHashMap<>();
     private volatile String requiredToken = "";
 
-    MockIssuer(X509Bundle certificate) throws IOException, GeneralSecurityException {
+    public MockIssuer(X509Bundle certificate) throws IOException, GeneralSecurityException {
         SSLContext tls = SSLContext.getInstance("TLS");
         tls.init(certificate.toKeyManagerFactory().getKeyManagers(), null, null);
         server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -42,21 +42,21 @@ final class MockIssuer implements AutoCloseable {
         server.start();
     }
 
-    String url() {
+    public String url() {
         return "https://127.0.0.1:" + server.getAddress().getPort();
     }
 
     /** Responds with 401 to every request without this bearer token, as the Kubernetes API server does. */
-    void requireToken(String token) {
+    public void requireToken(String token) {
         requiredToken = token;
     }
 
-    void serve(String path, Map<String, ?> document) {
+    public void serve(String path, Map<String, ?> document) {
         documents.put(path, document);
     }
 
     /** Serves the discovery document and the keys of the issuer at a path, and returns its name. */
-    String serveIssuer(String path, JWK key) {
+    public String serveIssuer(String path, JWK key) {
         String base = path.replaceFirst("/$", "");
         serve(
                 base + "/.well-known/openid-configuration",
@@ -66,7 +66,7 @@ final class MockIssuer implements AutoCloseable {
     }
 
     /** Signs claims, which expire in ten minutes unless they say otherwise. */
-    static String sign(JWK key, String type, String json) throws JOSEException, ParseException {
+    public static String sign(JWK key, String type, String json) throws JOSEException, ParseException {
         Map<String, Object> claims = new HashMap<>(JSONObjectUtils.parse(json));
         claims.putIfAbsent("exp", Instant.now().getEpochSecond() + 600);
         JWSAlgorithm algorithm = key instanceof ECKey ? JWSAlgorithm.ES256 : JWSAlgorithm.RS256;

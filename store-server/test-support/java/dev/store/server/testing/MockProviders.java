@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.Map;
 
 /** Mocks of Kubernetes, SPIRE, Keycloak and Auth0 with private CAs, and the providers file that describes them. */
-final class MockProviders implements AutoCloseable {
+public final class MockProviders implements AutoCloseable {
     private static final String FILE = """
             providers:
               - name: k8s
@@ -72,20 +72,20 @@ final class MockProviders implements AutoCloseable {
                 local-users: true
             """;
 
-    final JWK kubernetesKey = new RSAKeyGenerator(2048).keyID("same").generate();
-    final JWK stagingKey = ec();
-    final JWK spireKey = ec();
-    final JWK x509Key = new ECKeyGenerator(Curve.P_256).keyID("x509").generate();
-    final JWK keycloakKey = ec();
-    final JWK auth0Key = ec();
-    final TestCa spireCa;
-    final MockIssuer kubernetes;
-    final MockIssuer login;
-    final Path file;
+    public final JWK kubernetesKey = new RSAKeyGenerator(2048).keyID("same").generate();
+    public final JWK stagingKey = ec();
+    public final JWK spireKey = ec();
+    public final JWK x509Key = new ECKeyGenerator(Curve.P_256).keyID("x509").generate();
+    public final JWK keycloakKey = ec();
+    public final JWK auth0Key = ec();
+    public final TestCa spireCa;
+    public final MockIssuer kubernetes;
+    public final MockIssuer login;
+    public final Path file;
 
     private final KeyPair peopleKey = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
 
-    MockProviders(Path directory) throws Exception {
+    public MockProviders(Path directory) throws Exception {
         spireCa = new TestCa(directory, "spire-ca");
         kubernetes = server(directory, "kubernetes-ca");
         kubernetes.serveIssuer("", kubernetesKey);
@@ -109,7 +109,7 @@ final class MockProviders implements AutoCloseable {
     }
 
     /** A projected service account token. */
-    String serviceAccount(JWK key, String namespace, String name) throws Exception {
+    public String serviceAccount(JWK key, String namespace, String name) throws Exception {
         return MockIssuer.sign(
                 key, "", """
                 {"iss": "%s", "aud": ["store"], "sub": "system:serviceaccount:%s:%s", "nbf": 1700000000, "jti": "%d",
@@ -118,14 +118,14 @@ final class MockProviders implements AutoCloseable {
     }
 
     /** A Keycloak access token with further claims. */
-    String keycloak(JWK key, String subject, String claims) throws Exception {
+    public String keycloak(JWK key, String subject, String claims) throws Exception {
         return MockIssuer.sign(key, "JWT", """
                 {"iss": "%s/realms/acme", "aud": ["store", "account"], "sub": "%s", "typ": "Bearer", "azp": "cli", %s}
                 """.formatted(login.url(), subject, claims));
     }
 
     /** An EdDSA token that names a stored user in a nested claim. */
-    String person(String user) throws GeneralSecurityException {
+    public String person(String user) throws GeneralSecurityException {
         String signed = Base64URL.encode("{\"alg\":\"EdDSA\"}") + "."
                 + Base64URL.encode("{\"iss\":\"people\",\"aud\":\"store\",\"exp\":4000000000,\"user\":{\"name\":\""
                         + user + "\"}}");

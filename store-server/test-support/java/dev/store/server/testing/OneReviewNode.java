@@ -32,16 +32,16 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 
 /** A base class for review tests, on a node that enforces access control. Each test has its own namespace. */
-abstract class OneReviewNode extends OneNode {
-    static final String ENTRY = "pay/limits";
-    static final ConfigGrayRule HALF =
+public abstract class OneReviewNode extends OneNode {
+    public static final String ENTRY = "pay/limits";
+    public static final ConfigGrayRule HALF =
             ConfigGrayRule.newBuilder().setPercent(50).build();
 
-    TestAccessControl access;
-    String namespace;
+    protected TestAccessControl access;
+    protected String namespace;
 
     @BeforeEach
-    void prepare() {
+    protected void prepare() {
         namespace = "n" + Integer.toHexString(name().hashCode());
         access = TestAccessControl.enforce(node())
                 .role("approver", grant("", AccessAction.ACCESS_ACTION_APPROVE))
@@ -58,7 +58,7 @@ abstract class OneReviewNode extends OneNode {
                 .token("dave", "elsewhere");
     }
 
-    static Grant grant(String prefix, AccessAction... actions) {
+    public static Grant grant(String prefix, AccessAction... actions) {
         return Grant.newBuilder()
                 .setNamespace("*")
                 .setKind(AccessKind.ACCESS_KIND_CONFIGURATION)
@@ -67,23 +67,23 @@ abstract class OneReviewNode extends OneNode {
                 .build();
     }
 
-    ConfigGrpc.ConfigBlockingStub config(String token) {
+    protected ConfigGrpc.ConfigBlockingStub config(String token) {
         return ConfigGrpc.newBlockingStub(access.as(token));
     }
 
-    ReviewGrpc.ReviewBlockingStub review(String token) {
+    protected ReviewGrpc.ReviewBlockingStub review(String token) {
         return ReviewGrpc.newBlockingStub(access.as(token));
     }
 
-    static ConfigDraft.Builder text(String entry, String content) {
+    public static ConfigDraft.Builder text(String entry, String content) {
         return typed(entry, ConfigType.CONFIG_TYPE_TEXT, content);
     }
 
-    ConfigPublishRequest.Builder publication(String entry, String content) {
+    protected ConfigPublishRequest.Builder publication(String entry, String content) {
         return ConfigPublishRequest.newBuilder().setNamespace(namespace).addDrafts(text(entry, content));
     }
 
-    ConfigStartGrayRequest canary(String content) {
+    protected ConfigStartGrayRequest canary(String content) {
         return ConfigStartGrayRequest.newBuilder()
                 .setNamespace(namespace)
                 .setDraft(text(ENTRY, content))
@@ -91,7 +91,7 @@ abstract class OneReviewNode extends OneNode {
                 .build();
     }
 
-    ConfigStartGrayRequest widening() {
+    protected ConfigStartGrayRequest widening() {
         return ConfigStartGrayRequest.newBuilder()
                 .setNamespace(namespace)
                 .setKey(key(ENTRY))
@@ -99,40 +99,40 @@ abstract class OneReviewNode extends OneNode {
                 .build();
     }
 
-    ConfigEndGrayRequest end() {
+    protected ConfigEndGrayRequest end() {
         return ConfigEndGrayRequest.newBuilder()
                 .setNamespace(namespace)
                 .setKey(key(ENTRY))
                 .build();
     }
 
-    ReviewRuleRequest rule(String group) {
+    protected ReviewRuleRequest rule(String group) {
         return ReviewRuleRequest.newBuilder()
                 .setNamespace(namespace)
                 .setGroup(group)
                 .build();
     }
 
-    ReviewRuleResponse require(String group) {
+    protected ReviewRuleResponse require(String group) {
         return review("alice").setRule(rule(group));
     }
 
-    ReviewSubmitRequest submission(ReviewChange.Builder change) {
+    protected ReviewSubmitRequest submission(ReviewChange.Builder change) {
         return ReviewSubmitRequest.newBuilder()
                 .setNamespace(namespace)
                 .setChange(change)
                 .build();
     }
 
-    long submit(String token, ReviewChange.Builder change) {
+    protected long submit(String token, ReviewChange.Builder change) {
         return review(token).submit(submission(change)).getRequest().getId();
     }
 
-    long request(String token, String entry, String content) {
+    protected long request(String token, String entry, String content) {
         return submit(token, ReviewChange.newBuilder().setPublish(publication(entry, content)));
     }
 
-    ReviewGetResponse show(String token, long id) {
+    protected ReviewGetResponse show(String token, long id) {
         return review(token)
                 .get(ReviewGetRequest.newBuilder()
                         .setNamespace(namespace)
@@ -140,7 +140,7 @@ abstract class OneReviewNode extends OneNode {
                         .build());
     }
 
-    ReviewListResponse list(String token, long before) {
+    protected ReviewListResponse list(String token, long before) {
         return review(token)
                 .list(ReviewListRequest.newBuilder()
                         .setNamespace(namespace)
@@ -148,14 +148,14 @@ abstract class OneReviewNode extends OneNode {
                         .build());
     }
 
-    ReviewDecisionRequest decision(long id) {
+    protected ReviewDecisionRequest decision(long id) {
         return ReviewDecisionRequest.newBuilder()
                 .setNamespace(namespace)
                 .setId(id)
                 .build();
     }
 
-    ConfigEntry newest(String entry) {
+    protected ConfigEntry newest(String entry) {
         return config("root")
                 .get(ConfigGetRequest.newBuilder()
                         .setNamespace(namespace)
@@ -164,7 +164,7 @@ abstract class OneReviewNode extends OneNode {
                 .getEntry();
     }
 
-    List<ConfigEntry> history() {
+    protected List<ConfigEntry> history() {
         return config("root")
                 .history(ConfigHistoryRequest.newBuilder()
                         .setNamespace(namespace)

@@ -31,13 +31,13 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 
 /** A base class for tests on one node that enforces access control and has an administrator. */
-abstract class OneSecuredNode extends OneNode {
-    static final String PASSWORD = "correct horse";
+public abstract class OneSecuredNode extends OneNode {
+    public static final String PASSWORD = "correct horse";
 
     private static final Map<Class<?>, String> ADMINISTRATORS = new ConcurrentHashMap<>();
 
     @BeforeEach
-    void secure() {
+    protected void secure() {
         if (!ADMINISTRATORS.containsKey(getClass())
                 || !node().server().replica().access().users().containsKey("root")) {
             AccessGrpc.AccessBlockingStub open = AccessGrpc.newBlockingStub(node().channel());
@@ -51,31 +51,31 @@ abstract class OneSecuredNode extends OneNode {
         }
     }
 
-    final String administrator() {
+    protected final String administrator() {
         return String.valueOf(ADMINISTRATORS.get(getClass()));
     }
 
     /** The access service for the administrator. */
-    final AccessGrpc.AccessBlockingStub access() {
+    protected final AccessGrpc.AccessBlockingStub access() {
         return access(administrator());
     }
 
-    final AccessGrpc.AccessBlockingStub access(String token) {
+    protected final AccessGrpc.AccessBlockingStub access(String token) {
         return as(token, AccessGrpc.newBlockingStub(node().channel())).withDeadlineAfter(Duration.ofSeconds(20));
     }
 
-    final KVGrpc.KVBlockingStub kv(String token) {
+    protected final KVGrpc.KVBlockingStub kv(String token) {
         return as(token, node().kv());
     }
 
-    final void put(String token, String key) {
+    protected final void put(String token, String key) {
         var _ = kv(token)
                 .put(PutRequest.newBuilder()
                         .setPut(Put.newBuilder().setKey(ByteString.copyFromUtf8(key)))
                         .build());
     }
 
-    final String login(String user) {
+    protected final String login(String user) {
         return AccessGrpc.newBlockingStub(node().channel())
                 .login(LoginRequest.newBuilder()
                         .setUser(user)
@@ -85,7 +85,7 @@ abstract class OneSecuredNode extends OneNode {
     }
 
     /** A new user with a password. */
-    static ChangeUserRequest user(String name, String... roles) {
+    public static ChangeUserRequest user(String name, String... roles) {
         return ChangeUserRequest.newBuilder()
                 .setName(name)
                 .setCreate(true)
@@ -95,7 +95,7 @@ abstract class OneSecuredNode extends OneNode {
     }
 
     /** A new role that may read and write keys that begin with its name. */
-    static ChangeRoleRequest role(String name) {
+    public static ChangeRoleRequest role(String name) {
         return ChangeRoleRequest.newBuilder()
                 .setName(name)
                 .setCreate(true)
@@ -103,7 +103,7 @@ abstract class OneSecuredNode extends OneNode {
                 .build();
     }
 
-    static Grant keys(String prefix) {
+    public static Grant keys(String prefix) {
         return Grant.newBuilder()
                 .setKind(AccessKind.ACCESS_KIND_KEYS)
                 .addActions(AccessAction.ACCESS_ACTION_READ)
@@ -112,7 +112,7 @@ abstract class OneSecuredNode extends OneNode {
                 .build();
     }
 
-    static <T extends AbstractStub<T>> T as(String token, T stub) {
+    public static <T extends AbstractStub<T>> T as(String token, T stub) {
         if (token.isEmpty()) {
             return stub;
         }
@@ -122,7 +122,7 @@ abstract class OneSecuredNode extends OneNode {
         return stub.withInterceptors(credentials);
     }
 
-    static void assertRefused(ErrorCode code, ThrowingCallable call) {
+    public static void assertRefused(ErrorCode code, ThrowingCallable call) {
         assertThatThrownBy(call)
                 .satisfies(failure -> assertThat(GrpcErrors.fromGrpc(failure).code())
                         .as(String.valueOf(failure.getMessage()))

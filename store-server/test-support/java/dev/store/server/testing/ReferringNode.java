@@ -19,13 +19,13 @@ import java.util.List;
 
 /** A base class for the tests of references between entries. */
 @WithMasterKey
-abstract class ReferringNode extends OneReviewNode {
-    static ConfigDraft.Builder yaml(String entry, String content) {
+public abstract class ReferringNode extends OneReviewNode {
+    public static ConfigDraft.Builder yaml(String entry, String content) {
         return typed(entry, ConfigType.CONFIG_TYPE_YAML, content);
     }
 
     /** It allows every harm, so that its response describes them. */
-    ConfigPublishRequest drafts(ConfigDraft.Builder... drafts) {
+    protected ConfigPublishRequest drafts(ConfigDraft.Builder... drafts) {
         return release(drafts).toBuilder()
                 .setNamespace(namespace)
                 .addAllAllow(Harm.ids())
@@ -33,11 +33,11 @@ abstract class ReferringNode extends OneReviewNode {
     }
 
     /** Returns the warnings. */
-    List<String> publish(String token, ConfigDraft.Builder... drafts) {
+    protected List<String> publish(String token, ConfigDraft.Builder... drafts) {
         return config(token).publish(drafts(drafts)).getWarningsList();
     }
 
-    ConfigDeleteRequest deletion(String entry) {
+    protected ConfigDeleteRequest deletion(String entry) {
         return ConfigDeleteRequest.newBuilder()
                 .setNamespace(namespace)
                 .addAllAllow(Harm.ids())
@@ -45,7 +45,7 @@ abstract class ReferringNode extends OneReviewNode {
                 .build();
     }
 
-    ConfigReferencesResponse references(String token, String entry) {
+    protected ConfigReferencesResponse references(String token, String entry) {
         return config(token)
                 .references(ConfigReferencesRequest.newBuilder()
                         .setNamespace(namespace)
@@ -53,14 +53,14 @@ abstract class ReferringNode extends OneReviewNode {
                         .build());
     }
 
-    ReferenceReport report(String token) {
+    protected ReferenceReport report(String token) {
         return MaintenanceGrpc.newBlockingStub(access.as(token))
                 .diagnose(DiagnoseRequest.newBuilder().setReferences(true).build())
                 .getReferences();
     }
 
     /** The lines of a report that are about this test's namespace, without that prefix. */
-    List<String> own(List<String> lines) {
+    protected List<String> own(List<String> lines) {
         String prefix = "namespace " + namespace + ": ";
         return lines.stream()
                 .filter(line -> line.startsWith(prefix))

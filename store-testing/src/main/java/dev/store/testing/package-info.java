@@ -1,4 +1,10 @@
-/** A real Store cluster inside the JVM of a test. Start with {@link dev.store.testing.EmbeddedStore}. */
+/**
+ * A real Store cluster inside the JVM of a test. Start with {@link dev.store.testing.EmbeddedStore}.
+ *
+ * <ul>
+ *   <li>{@code junit} and {@code spring} integrate the embedded cluster with those frameworks
+ * </ul>
+ */
 @NullMarked
 package dev.store.testing;
 

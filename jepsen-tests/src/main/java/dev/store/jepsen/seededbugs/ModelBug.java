@@ -1,5 +1,9 @@
 package dev.store.jepsen.seededbugs;
 
+import static dev.store.jepsen.seededbugs.Edit.api;
+import static dev.store.jepsen.seededbugs.Edit.raft;
+import static dev.store.jepsen.seededbugs.Edit.server;
+
 import java.util.List;
 
 /**
@@ -35,14 +39,11 @@ enum ModelBug {
                     "if (id == null) {\n                return NOTHING;")),
     /** A try-lock displaces a waiting lock call of the same owner. */
     TRYING_TAKES_THE_PLACE(
-            "locks", server("service/locks/LockCall", "if (request.waitMs() > 0) {", "if (request.waitMs() >= 0) {")),
+            "locks", server("keys/locks/LockCall", "if (request.waitMs() > 0) {", "if (request.waitMs() >= 0) {")),
     /** A semaphore grants one permit too many. */
     PERMIT_TOO_MANY(
             "semaphores",
-            server(
-                    "service/locks/WaitQueue",
-                    "holders < next.queue().permits();",
-                    "holders <= next.queue().permits();"),
+            server("keys/locks/WaitQueue", "holders < next.queue().permits();", "holders <= next.queue().permits();"),
             raft("keyspace/request/LockGuards", "rank < permits && cursor.next()", "rank <= permits && cursor.next()")),
     /** A party that has cancelled still counts towards the barrier. */
     GHOST_IN_THE_BARRIER(
@@ -57,14 +58,14 @@ enum ModelBug {
                     "if (!entered.settle(null) && false) {\n                entry.releaseAbandoned();")),
     /** A barrier opens although a party has left since it was counted. */
     OPENED_WITHOUT_A_PARTY(
-            "barriers", server("service/locks/BarrierCommands", "counted.forEach(txn::whenModifiedAt);", "")),
+            "barriers", server("keys/locks/BarrierCommands", "counted.forEach(txn::whenModifiedAt);", "")),
     /**
      * A party that leaves just as the barrier opens gets a successful response, although the other parties count on it.
      */
     LEFT_BEHIND_THE_OPENING(
             "barriers",
             server(
-                    "service/locks/EnterBarrierCall",
+                    "keys/locks/EnterBarrierCall",
                     "return !withdrawn.getSucceeded()\n",
                     "return revision < 0 && !withdrawn.getSucceeded()\n")),
     /** An instance that registers again after the cluster dropped it loses the check results that it had reported. */
@@ -85,14 +86,14 @@ enum ModelBug {
     WELL_FROM_THE_LIFE_BEFORE(
             "registry",
             server(
-                    "service/discovery/registry/StaleCheckResults",
+                    "discovery/registry/StaleCheckResults",
                     "instance.getTtlMs() == 0 || before.belongsTo(registration);",
                     "true;")),
     /** An old process's deregistration removes the instance that a newer process registered. */
     FAREWELL_FOR_ANOTHER(
             "registry",
             server(
-                    "service/discovery/registry/ServiceRegistry",
+                    "discovery/registry/ServiceRegistry",
                     "return registration.isEmpty() ?",
                     "return !registration.isBlank() || registration.isEmpty() ?")),
     /**
@@ -101,12 +102,9 @@ enum ModelBug {
      */
     STARTING_IS_FAILING(
             "balancers",
+            server("discovery/view/LiveInstance", "critical() && (!neverHealthy() || uncovered()) ?", "critical() ?"),
             server(
-                    "service/discovery/view/LiveInstance",
-                    "critical() && (!neverHealthy() || uncovered()) ?",
-                    "critical() ?"),
-            server(
-                    "service/discovery/view/InstanceSelection",
+                    "discovery/view/InstanceSelection",
                     "(service.isProtected() && !live.neverHealthy())",
                     "service.isProtected()")),
     /** An instance that has never responded counts as the fastest. */
@@ -136,7 +134,7 @@ enum ModelBug {
     /** A diff is computed against a version that never took effect. */
     DIFFERENCE_FROM_ABORTED(
             "configuration",
-            server("service/configuration/ConfigReads", "stored.previousStableVersion(name, record, to);", "to - 1;")),
+            server("configuration/ConfigReads", "stored.previousStableVersion(name, record, to);", "to - 1;")),
     /** A configuration subscriber gets no more updates after its listener throws. */
     DEAF_SUBSCRIBER(
             "configuration",
@@ -171,17 +169,5 @@ enum ModelBug {
 
     List<Edit> edits() {
         return edits;
-    }
-
-    private static Edit api(String type, String before, String after) {
-        return new Edit("store-api/src/main/java/dev/store/api/" + type + ".java", before, after);
-    }
-
-    private static Edit server(String type, String before, String after) {
-        return new Edit("store-server/src/main/java/dev/store/server/" + type + ".java", before, after);
-    }
-
-    private static Edit raft(String type, String before, String after) {
-        return new Edit("store-raft/src/main/java/dev/store/raft/" + type + ".java", before, after);
     }
 }

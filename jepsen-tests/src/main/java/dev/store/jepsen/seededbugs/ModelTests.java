@@ -37,7 +37,7 @@ public record ModelTests(Path directory, List<Path> patches) {
      */
     public boolean run(String models, long seed, long seconds, @Nullable Path output) {
         Distribution distribution = Distribution.find();
-        Path tests = distribution.home().resolve("store-server/target/test-classes");
+        Path tests = distribution.home().resolve("store-server/node/target/test-classes");
         if (!Files.isDirectory(tests)) {
             throw new HarnessException(
                     "no " + tests + " (expected: compiled tests; run mvn package, not with" + " -Dmaven.test.skip)");

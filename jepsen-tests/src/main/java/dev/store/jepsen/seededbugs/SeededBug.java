@@ -1,5 +1,8 @@
 package dev.store.jepsen.seededbugs;
 
+import static dev.store.jepsen.seededbugs.Edit.raft;
+import static dev.store.jepsen.seededbugs.Edit.server;
+
 import dev.store.jepsen.nemesis.FaultGroup;
 import dev.store.jepsen.run.WorkloadKind;
 import java.util.List;
@@ -134,11 +137,11 @@ enum SeededBug {
             WorkloadKind.LOCK,
             FaultGroup.NONE,
             server(
-                    "service/locks/LockCall",
+                    "keys/locks/LockCall",
                     "case GONE -> fail(lost(\"its lease expired or was revoked, or it was removed from the queue\"));",
                     "case GONE -> check();"),
             server(
-                    "service/locks/LockCall",
+                    "keys/locks/LockCall",
                     "if (now.owner == null || now.owner.createRevision() != position.token) {\n                        fail(lost(\"its lease expired or was revoked, or it was removed from the queue\"));",
                     "if (now.owner == null || now.owner.createRevision() != position.token) {\n                        grant(now.revision);")),
     /** The fencing token of a write is not checked. */
@@ -154,25 +157,19 @@ enum SeededBug {
             WorkloadKind.CURATOR,
             FaultGroup.CUT_OFF,
             server(
-                    "compat/zookeeper/SessionKeeper",
+                    "zookeeper/SessionKeeper",
                     "return nanoClock.getAsLong() - confirmedNanos < thirdNanos + SLACK_NANOS;",
                     "return true;"),
+            server("zookeeper/SessionKeeper", "listener.lost(\"the leader has not confirmed the session\")", "{}"),
             server(
-                    "compat/zookeeper/SessionKeeper",
-                    "listener.lost(\"the leader has not confirmed the session\")",
-                    "{}"),
-            server(
-                    "compat/zookeeper/ZooKeeperModule",
+                    "zookeeper/ZooKeeperModule",
                     "onLeaderLost(StoreException cause) {\n        ZooKeeperPort open = port;",
                     "onLeaderLost(StoreException cause) {\n        ZooKeeperPort open = null;")),
     /** A semaphore grants one permit too many. */
     ONE_PERMIT_TOO_MANY(
             WorkloadKind.SEMAPHORE,
             FaultGroup.NONE,
-            server(
-                    "service/locks/WaitQueue",
-                    "holders < next.queue().permits();",
-                    "holders <= next.queue().permits();"),
+            server("keys/locks/WaitQueue", "holders < next.queue().permits();", "holders <= next.queue().permits();"),
             raft("keyspace/request/LockGuards", "rank < permits && cursor.next()", "rank <= permits && cursor.next()")),
     /** The revision goes back by one at each restart. */
     REVISION_REUSED_AFTER_RESTART(
@@ -230,7 +227,7 @@ enum SeededBug {
             WorkloadKind.REGISTRY,
             FaultGroup.NONE,
             server(
-                    "service/discovery/view/ServiceHistory",
+                    "discovery/view/ServiceHistory",
                     "if (current.checksum() == known.getChecksum()) {",
                     "if (known.getChecksum() != 0) {")),
     /** A lease is not extended although its member cannot serve heartbeats. */
@@ -243,7 +240,7 @@ enum SeededBug {
             WorkloadKind.CONFIG,
             FaultGroup.NONE,
             server(
-                    "service/configuration/subscription/ConfigSubscriberState",
+                    "configuration/subscription/ConfigSubscriberState",
                     "if (!lagged) {\n                waiting",
                     "if (!lagged && revision % 50 != 7) {\n                waiting"));
 
@@ -294,13 +291,5 @@ enum SeededBug {
 
     List<Edit> edits() {
         return edits;
-    }
-
-    private static Edit raft(String type, String before, String after) {
-        return new Edit("store-raft/src/main/java/dev/store/raft/" + type + ".java", before, after);
-    }
-
-    private static Edit server(String type, String before, String after) {
-        return new Edit("store-server/src/main/java/dev/store/server/" + type + ".java", before, after);
     }
 }

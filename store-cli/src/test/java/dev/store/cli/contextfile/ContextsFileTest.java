@@ -139,7 +139,7 @@ class ContextsFileTest {
 
     @Test
     void everyReleasedSectionIdentifiesTheSettingsOfANode() throws IOException {
-        assertThat(Files.readAllLines(Path.of("../store-server/src/test/resources/released/settings.txt")))
+        assertThat(Files.readAllLines(Path.of("../store-server/node/src/test/resources/released/settings.txt")))
                 .isNotEmpty()
                 .allMatch(line -> FullYamlParser.isNodeSettings(line.substring(0, line.indexOf('.')) + ": {}"));
     }

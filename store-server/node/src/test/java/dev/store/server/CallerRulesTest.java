@@ -45,15 +45,12 @@ class CallerRulesTest {
     }
 
     private static List<String> filesWith(Pattern pattern) throws IOException {
-        Path project = Path.of("..");
-        try (Stream<Path> server = Files.walk(project.resolve("store-server/src/main/java"));
-                Stream<Path> raft = Files.walk(project.resolve("store-raft/src/main/java"))) {
-            return Stream.concat(server, raft)
-                    .filter(file -> file.toString().endsWith(".java"))
-                    .filter(file -> pattern.matcher(read(file)).find())
-                    .map(file -> file.getFileName().toString())
-                    .toList();
-        }
+        return Stream.concat(
+                        ProductSources.of("store-server", "java").values().stream(),
+                        ProductSources.of("store-raft", "java").values().stream())
+                .filter(file -> pattern.matcher(read(file)).find())
+                .map(file -> file.getFileName().toString())
+                .toList();
     }
 
     private static String read(Path file) {

@@ -53,7 +53,7 @@ class ClientCasesTest {
     private static final int PICKS = 10_000;
 
     private static Stream<Named<JsonNode>> cases(String kind) throws IOException {
-        return JSON.readTree(Path.of("../clients/cases/answers.json").toFile())
+        return JSON.readTree(Path.of("../../clients/cases/answers.json").toFile())
                 .get(kind)
                 .valueStream()
                 .map(one -> Named.of(one.get("name").asString(), one));

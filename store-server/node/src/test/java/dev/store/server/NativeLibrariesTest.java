@@ -1,5 +1,7 @@
 package dev.store.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.store.server.kernel.node.StoreServer;
 import dev.store.server.node.warmup.WarmUp;
 import dev.store.server.testing.SeparateJvm;

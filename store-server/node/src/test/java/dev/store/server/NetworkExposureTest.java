@@ -1,5 +1,8 @@
 package dev.store.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.GetRequest;

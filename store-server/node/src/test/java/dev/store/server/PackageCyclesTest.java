@@ -11,22 +11,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/**
- * Checks that the packages below the entry points have no import cycle. The build's import control rules check only the
- * dependencies between layers.
- */
+/** Checks that the packages of the server have no import cycle. Maven rules out only cycles between modules. */
 class PackageCyclesTest {
-    private static final Path ROOT = Path.of("src/main/java/dev/store/server");
     private static final Pattern IMPORT =
             Pattern.compile("^import (?:static )?dev\\.store\\.server\\.([a-z0-9.]+)\\.[A-Z]", Pattern.MULTILINE);
 
     @Test
     void noPackageDependsOnItselfThroughOthers() throws IOException {
+
         Map<String, Set<String>> imports = imports();
-        assertThat(imports.get("service.kv")).contains("core.module");
+        assertThat(imports.get("keys.kv")).contains("kernel.module");
 
         // Packages that import none of the remaining ones are removed until only cycles and their users are left.
         boolean removed;
@@ -39,13 +35,14 @@ class PackageCyclesTest {
 
     private static Map<String, Set<String>> imports() throws IOException {
         Map<String, Set<String>> imports = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(ROOT)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                String name = ROOT.relativize(file.getParent()).toString().replace('/', '.');
-                Set<String> used = imports.computeIfAbsent(name, _ -> new TreeSet<>());
-                IMPORT.matcher(Files.readString(file)).results().forEach(match -> used.add(match.group(1)));
-                used.remove(name);
-            }
+        for (var source : ProductSources.of("store-server", "java").entrySet()) {
+            String name = Path.of("dev/store/server")
+                    .relativize(Path.of(source.getKey()).getParent())
+                    .toString()
+                    .replace('/', '.');
+            Set<String> used = imports.computeIfAbsent(name, _ -> new TreeSet<>());
+            IMPORT.matcher(Files.readString(source.getValue())).results().forEach(match -> used.add(match.group(1)));
+            used.remove(name);
         }
         return imports;
     }

@@ -15,7 +15,7 @@ import org.snakeyaml.engine.v2.api.LoadSettings;
 
 /** Tests that the Helm chart keeps its released values and their defaults. */
 class ReleasedChartValuesTest {
-    private static final Path CHART = Path.of("../deploy/helm");
+    private static final Path CHART = Path.of("../../deploy/helm");
 
     private final List<String> lines = new ArrayList<>();
 

@@ -23,13 +23,10 @@ import dev.store.released.ReleasedLists;
 import io.grpc.ServiceDescriptor;
 import io.grpc.protobuf.ProtoFileDescriptorSupplier;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,14 +95,9 @@ class ReleasedProtosTest {
     @ParameterizedTest
     @ValueSource(strings = {"store-api", "store-raft", "store-server"})
     void everyProtoFileIsCompared(String module) throws IOException {
-        Path root = Path.of("..", module, "src/main/proto");
-        List<String> compared = seen.stream().map(FileDescriptor::getName).toList();
-        try (Stream<Path> files = Files.walk(root)) {
-            assertThat(files.map(file -> root.relativize(file).toString()))
-                    .filteredOn(name -> name.endsWith(".proto") && !compared.contains(name))
-                    .as("the files to add to SERVICES or STORED")
-                    .isEmpty();
-        }
+        assertThat(seen.stream().map(FileDescriptor::getName))
+                .as("the files of SERVICES and STORED")
+                .containsAll(ProductSources.of(module, "proto").keySet());
     }
 
     @Test

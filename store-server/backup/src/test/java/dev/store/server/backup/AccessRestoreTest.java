@@ -167,7 +167,7 @@ class AccessRestoreTest {
     private Backups backups() {
         return Backups.open(
                 SimulatedBackup.settings(Map.of("backup.target", target.toString()))
-                        .backup(),
+                        .get(BackupSettings.class),
                 false,
                 warning -> {});
     }

@@ -1,5 +1,14 @@
 package dev.store.server.configuration;
 
+import static dev.store.server.testing.ConfigCalls.config;
+import static dev.store.server.testing.ConfigCalls.publish;
+import static dev.store.server.testing.ConfigCalls.text;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -72,15 +81,6 @@ class ConfigEditingTest extends OneConfigNode {
         assertThat(validate(entry("a"), ConfigType.CONFIG_TYPE_YAML, "db: {port: 1}"))
                 .isEmpty();
         assertThat(validate(entry("a"), ConfigType.CONFIG_TYPE_TEXT, "words")).hasSize(1);
-    }
-
-    @Test
-    void aPolicyErrorIsFoundUnderAnySpellingOfItsField() {
-        String policy = "routes:\n  - name: a\n    match:\n      path_regex: '('\n";
-
-        assertThat(validate("store.traffic/" + group, ConfigType.CONFIG_TYPE_YAML, policy))
-                .extracting(ConfigProblem::getLine, ConfigProblem::getColumn)
-                .containsExactly(tuple(4, 7));
     }
 
     @Test

@@ -1,5 +1,15 @@
 package dev.store.server.configuration;
 
+import static dev.store.server.testing.ConfigCalls.config;
+import static dev.store.server.testing.ConfigCalls.content;
+import static dev.store.server.testing.ConfigCalls.get;
+import static dev.store.server.testing.ConfigCalls.instance;
+import static dev.store.server.testing.ConfigCalls.publish;
+import static dev.store.server.testing.ConfigCalls.text;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.ConfigAck;

@@ -1,5 +1,7 @@
 package dev.store.server.configuration;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.AccessKind;

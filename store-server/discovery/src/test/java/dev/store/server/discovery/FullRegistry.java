@@ -1,5 +1,7 @@
 package dev.store.server.discovery;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.common.util.concurrent.ListenableFuture;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;

@@ -1,5 +1,8 @@
 package dev.store.server.discovery;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.store.api.Limits;
 import dev.store.api.client.StoreClient;
 import dev.store.api.discovery.Registration;

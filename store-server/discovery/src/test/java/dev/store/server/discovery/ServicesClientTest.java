@@ -1,5 +1,12 @@
 package dev.store.server.discovery;
 
+import static dev.store.server.testing.DiscoveryCalls.every;
+import static dev.store.server.testing.DiscoveryCalls.ids;
+import static dev.store.server.testing.DiscoveryCalls.persistent;
+import static dev.store.server.testing.DiscoveryCalls.register;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.store.api.client.StoreClient;
 import dev.store.api.discovery.BalancerOptions;
 import dev.store.api.discovery.Balancing;

@@ -1,5 +1,7 @@
 package dev.store.server.events;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.store.api.v1.ChangeEvent;
 import dev.store.api.v1.ConfigRetention;
 import dev.store.api.v1.ConfigSetRetentionRequest;

@@ -1,5 +1,13 @@
 package dev.store.server.crossprotocol;
 
+import static dev.store.server.testing.DiscoveryCalls.deregister;
+import static dev.store.server.testing.DiscoveryCalls.every;
+import static dev.store.server.testing.DiscoveryCalls.only;
+import static dev.store.server.testing.DiscoveryCalls.persistent;
+import static dev.store.server.testing.DiscoveryCalls.ref;
+import static dev.store.server.testing.DiscoveryCalls.register;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.InstanceRef;

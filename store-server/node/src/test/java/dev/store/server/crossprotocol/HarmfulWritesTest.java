@@ -1,5 +1,10 @@
 package dev.store.server.crossprotocol;
 
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
+import static dev.store.server.testing.ConfigMessages.typed;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;

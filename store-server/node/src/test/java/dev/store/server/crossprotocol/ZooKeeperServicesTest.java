@@ -22,9 +22,11 @@ import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.server.discovery.directory.Instances;
-import dev.store.server.mesh.xds.ScriptedClient;
 import dev.store.server.mesh.xds.resource.ResourceKind;
+import dev.store.server.mesh.xds.v3.AggregatedDiscoveryServiceGrpc;
 import dev.store.server.mesh.xds.v3.ClusterLoadAssignment;
+import dev.store.server.mesh.xds.v3.DiscoveryRequest;
+import dev.store.server.mesh.xds.v3.Node;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.ZooKeeperClient;
@@ -37,6 +39,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.zookeeper.CreateMode;
@@ -367,13 +370,22 @@ class ZooKeeperServicesTest {
                 .toList();
     }
 
-    private static String endpoints(String service) throws InterruptedException {
-        var proxy = ScriptedClient.stateOfTheWorld(node.channel());
-        proxy.send(ScriptedClient.subscribe(ResourceKind.ENDPOINTS, service));
-        var response = proxy.next();
-        proxy.disconnect();
-        return ScriptedClient.as(ClusterLoadAssignment.class, response.getResources(0))
-                .toString();
+    private static String endpoints(String service) throws Exception {
+        var stream =
+                AggregatedDiscoveryServiceGrpc.newBlockingV2Stub(node.channel()).streamAggregatedResources();
+        try {
+            stream.write(DiscoveryRequest.newBuilder()
+                    .setNode(Node.newBuilder().setId("test"))
+                    .setTypeUrl(ResourceKind.ENDPOINTS.url())
+                    .addResourceNames(service)
+                    .build());
+            return stream.read(1, TimeUnit.MINUTES)
+                    .getResources(0)
+                    .unpack(ClusterLoadAssignment.class)
+                    .toString();
+        } finally {
+            stream.cancel("done", null);
+        }
     }
 
     private static String get(String path) {

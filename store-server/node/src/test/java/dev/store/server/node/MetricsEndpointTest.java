@@ -94,7 +94,7 @@ class MetricsEndpointTest extends OneNode {
         // Only a node with TLS has certificates, and only one with a target has backups.
         String known = scrape().body() + "store_certificate_expiry_timestamp_seconds"
                 + " store_backup_last_success_timestamp_seconds store_backup_failing";
-        Path deploy = Path.of("..", "deploy");
+        Path deploy = Path.of("../../deploy");
 
         for (String file : List.of("prometheus/alerts.yml", "grafana/store.json")) {
             List<String> names = Pattern.compile("(store|jvm|process)_[a-z0-9_]+(?=[{\\[ ])")

@@ -29,7 +29,7 @@ class ReleasedMetricsTest extends OneNode {
 
     @Test
     void theManualListsEveryMetricWithItsType() throws Exception {
-        String manual = Files.readString(Path.of("../docs/reference/metrics.md"));
+        String manual = Files.readString(Path.of("../../docs/reference/metrics.md"));
 
         assertThat(scrape().lines().filter(line -> line.matches("# TYPE (?!jvm_|process_).*")))
                 .isNotEmpty()

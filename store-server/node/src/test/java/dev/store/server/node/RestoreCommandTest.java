@@ -154,7 +154,7 @@ class RestoreCommandTest {
     }
 
     private static String documentedSettingsWithoutMembers() throws IOException {
-        String page = Files.readString(Path.of("../docs/reference/settings.md"));
+        String page = Files.readString(Path.of("../../docs/reference/settings.md"));
         int start = page.indexOf("node:", page.indexOf("```yaml"));
         return page.substring(start, page.indexOf("  members:", start));
     }

@@ -1,5 +1,6 @@
 package dev.store.e2e.operations;
 
+import java.util.regex.Pattern;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.harness.Await;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a cluster whose leader has all protocol adapters switched off, while the other member serves them. */
 class AdapterSwitchesIT {
+    private static final Pattern ADAPTER_CLASS = Pattern.compile(
+            " (org.xbill|dev.store.server.(consul|dns|etcd|eureka|zookeeper|mesh.xds|node.console))[.]");
     private static final String ALL_OFF =
             "\nadapters: {json: false, etcd: false, consul: false, spring: false, eureka: false, dns: false, xds: false,"
                     + " zookeeper: false}\n";
@@ -66,12 +69,13 @@ class AdapterSwitchesIT {
                     .contains("process_resident_memory_bytes");
             new DatagramSocket(without + 3, InetAddress.getLoopbackAddress()).close();
             assertThat(Files.readAllLines(classes))
-                    .anyMatch(line -> line.contains("DisabledAdapter"))
-                    .filteredOn(line -> line.matches(".* (dev\\.store\\.server\\.(compat|console)|org\\.xbill)\\..*"))
-                    .isEmpty();
+                    .anyMatch(line -> line.contains(".ConsulAdapter "))
+                    .filteredOn(line -> ADAPTER_CLASS.matcher(line).find())
+                    .as("the classes of adapters, except for those that declare their switches, paths and settings")
+                    .allMatch(line -> line.matches(".*(Adapter|Settings)[ $].*"));
 
             Files.writeString(config, defaults);
-            assertThat(restart("on.log")).content().contains(" dev.store.server.compat.");
+            assertThat(restart("on.log")).content().contains(" dev.store.server.consul.kv.");
             Await.until(
                     Await.TIMEOUT,
                     "the stored value",

@@ -67,7 +67,7 @@ class CheckoutBuildTest {
     @Test
     void twoFirstCommandsBuildOnceAndLeaveOutTheSync() throws Exception {
         assertThat(shell("bin/store get k & bin/store get k; wait $!")).containsOnlyOnce("building on first use");
-        assertThat(shell("cat calls")).containsOnlyOnce("mvn").contains("-pl store-server,store-cli -am");
+        assertThat(shell("cat calls")).containsOnlyOnce("mvn").contains("-pl store-server/node,store-cli -am");
         assertThat(shell("bin/store kubernetes sync; cat calls")).contains("runs old", "-pl store-kubernetes -am");
     }
 

@@ -1,5 +1,7 @@
 package dev.store.server.consul;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.store.server.testing.ConsulClient;
 import dev.store.server.testing.ConsulClient.Response;
 import dev.store.server.testing.OneNode;

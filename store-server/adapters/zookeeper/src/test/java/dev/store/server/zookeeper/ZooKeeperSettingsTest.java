@@ -1,5 +1,8 @@
 package dev.store.server.zookeeper;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.store.server.kernel.settings.Endpoint;
 import dev.store.server.kernel.settings.SettingsSources;
 import dev.store.server.testing.TestProduct;

@@ -1,5 +1,9 @@
 package dev.store.server.configuration.review;
 
+import static dev.store.server.testing.ConfigMessages.key;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
 import com.google.protobuf.ByteString;
 import dev.store.api.configuration.Harm;
 import dev.store.api.v1.AccessAction;

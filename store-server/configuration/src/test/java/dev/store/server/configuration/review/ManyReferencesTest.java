@@ -1,5 +1,7 @@
 package dev.store.server.configuration.review;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.store.api.v1.ConfigDraft;
 import dev.store.server.testing.ReferringNode;
 import java.util.stream.IntStream;

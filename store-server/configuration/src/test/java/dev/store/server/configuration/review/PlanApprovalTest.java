@@ -1,5 +1,11 @@
 package dev.store.server.configuration.review;
 
+import static dev.store.server.configuration.plan.PlanCalls.pruning;
+import static dev.store.server.configuration.plan.PlanCalls.source;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.AccessAction;

@@ -2,9 +2,9 @@ package dev.store.server.configuration.review;
 
 import static dev.store.server.testing.ConfigCalls.config;
 import static dev.store.server.testing.ConfigCalls.publish;
-import static dev.store.server.testing.OneReviewNode.text;
 import static dev.store.server.testing.ConfigMessages.refused;
 import static dev.store.server.testing.ConfigMessages.release;
+import static dev.store.server.testing.ReferringNode.text;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;

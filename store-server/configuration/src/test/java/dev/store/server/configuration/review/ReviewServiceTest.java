@@ -1,5 +1,11 @@
 package dev.store.server.configuration.review;
 
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
+import static dev.store.server.testing.ConfigMessages.release;
+import static dev.store.server.testing.ConfigMessages.typed;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;

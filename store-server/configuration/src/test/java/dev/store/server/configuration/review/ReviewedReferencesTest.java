@@ -1,5 +1,9 @@
 package dev.store.server.configuration.review;
 
+import static dev.store.server.testing.ConfigMessages.refused;
+import static dev.store.server.testing.ConfigMessages.typed;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.ConfigStartGrayRequest;

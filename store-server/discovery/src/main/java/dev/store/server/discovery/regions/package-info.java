@@ -1,4 +1,4 @@
-/** What the services and adapters share about other regions: links, imports, and the parts of a copy. */
+/** The view of the links to other regions and of their imports, with the age of each copy. */
 @NullMarked
 package dev.store.server.discovery.regions;
 

@@ -1,4 +1,4 @@
-/** The monitoring endpoints of a node: metrics and HTTP service discovery for Prometheus, and totals for autoscalers. */
+/** The metrics of a node, in the format of Prometheus. */
 @NullMarked
 package dev.store.server.kernel.metrics;
 

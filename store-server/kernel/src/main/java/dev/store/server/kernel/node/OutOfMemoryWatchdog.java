@@ -24,7 +24,7 @@ public final class OutOfMemoryWatchdog extends TurboFilter {
     /**
      * @param fatal called once; its own log events are written as usual
      */
-    OutOfMemoryWatchdog(Consumer<OutOfMemoryError> fatal) {
+    public OutOfMemoryWatchdog(Consumer<OutOfMemoryError> fatal) {
         this.fatal = fatal;
     }
 

@@ -1,4 +1,4 @@
-/** The parts that {@link dev.store.server.kernel.node.StoreServer} assembles a node from: replica, modules, HTTP and tracing. */
+/** A running node: {@code StoreServer}, and the parts that it is assembled from. */
 @NullMarked
 package dev.store.server.kernel.node;
 

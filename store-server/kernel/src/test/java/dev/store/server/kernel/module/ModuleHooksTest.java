@@ -1,5 +1,7 @@
 package dev.store.server.kernel.module;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.store.server.kernel.node.StoreServer;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestProduct;

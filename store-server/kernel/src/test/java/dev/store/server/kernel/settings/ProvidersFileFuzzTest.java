@@ -44,8 +44,8 @@ class ProvidersFileFuzzTest {
 
     @Test
     void theExamplesOfTheManualAreValid() throws IOException {
-        String pages = Files.readString(Path.of("../docs/reference/identity-providers.md"))
-                + Files.readString(Path.of("../docs/operations/authentication.md"));
+        String pages = Files.readString(Path.of("../../docs/reference/identity-providers.md"))
+                + Files.readString(Path.of("../../docs/operations/authentication.md"));
         List<String> names = Pattern.compile("```yaml\n(providers:.*?)```", Pattern.DOTALL)
                 .matcher(pages)
                 .results()

@@ -1,4 +1,4 @@
-/** The traffic policy service: get, watch and explain. The policy model is in {@code core.traffic}. */
+/** The traffic policy service: get, watch and explain. */
 @NullMarked
 package dev.store.server.mesh.traffic;
 

@@ -1,5 +1,7 @@
 package dev.store.server.mesh.gateway;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.store.api.v1.ConfigType;

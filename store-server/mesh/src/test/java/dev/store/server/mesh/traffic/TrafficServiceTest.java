@@ -2,6 +2,7 @@ package dev.store.server.mesh.traffic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
@@ -11,8 +12,10 @@ import dev.store.api.v1.ConfigDeletion;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigProblem;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.ConfigValidateRequest;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.RegisterRequest;
@@ -219,5 +222,18 @@ class TrafficServiceTest extends OneNode {
         assertThat(explained.getNotesList())
                 .containsExactly("tls mutual: callers present certificates, and instances present a certificate"
                         + " for a or b; not applied by the Java client");
+    }
+
+    @Test
+    void aPolicyErrorIsFoundUnderAnySpellingOfItsField() {
+        ConfigValidateRequest request = ConfigValidateRequest.newBuilder()
+                .setKey(key())
+                .setType(ConfigType.CONFIG_TYPE_YAML)
+                .setContent(ByteString.copyFromUtf8("routes:\n  - name: a\n    match:\n      path_regex: '('\n"))
+                .build();
+
+        assertThat(config().validate(request).getProblemsList())
+                .extracting(ConfigProblem::getLine, ConfigProblem::getColumn)
+                .containsExactly(tuple(4, 7));
     }
 }

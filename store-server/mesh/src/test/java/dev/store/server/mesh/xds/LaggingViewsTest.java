@@ -1,5 +1,7 @@
 package dev.store.server.mesh.xds;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Structs;
 import com.google.protobuf.util.Values;

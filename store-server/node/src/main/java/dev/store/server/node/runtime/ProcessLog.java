@@ -43,7 +43,7 @@ public final class ProcessLog {
     }
 
     /**
-     * Sets the levels of libraries. They are normally quiet (see {@link LogSetup}), but log more at debug and trace.
+     * Sets the levels of libraries. They are normally quiet (see {@code LogSetup}), but log more at debug and trace.
      */
     private static void setLibraries(LoggerContext context, String level) {
         ch.qos.logback.classic.Level theirs = switch (level) {

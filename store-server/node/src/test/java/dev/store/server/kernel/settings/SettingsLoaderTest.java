@@ -1,5 +1,8 @@
 package dev.store.server.kernel.settings;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
 import dev.store.raft.FoundingPolicy;
 import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.server.discovery.directory.ConsulSettings;

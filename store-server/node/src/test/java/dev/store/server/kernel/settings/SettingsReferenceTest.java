@@ -17,7 +17,7 @@ class SettingsReferenceTest {
     /** Run with {@code -Ddocs.write=true} to bring the page up to date. */
     @Test
     void thePageOnConfigurationDescribesExactlyTheKeysOfTheCode() throws IOException {
-        Path page = Path.of("../docs/reference/settings.md");
+        Path page = Path.of("../../docs/reference/settings.md");
         String text = Files.readString(page);
         int from = text.indexOf(BEGIN) + BEGIN.length();
         int to = text.indexOf(END);

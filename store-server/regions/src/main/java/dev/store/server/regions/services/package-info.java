@@ -1,4 +1,4 @@
-/** Services in several regions: their copies, and failover. */
+/** The copies of services between regions. */
 @NullMarked
 package dev.store.server.regions.services;
 

@@ -36,7 +36,7 @@ class SpellingsTest {
      * commands.
      */
     @ParameterizedTest
-    @CsvFileSource(files = "../store-api/src/test/resources/spellings.txt", delimiter = '|', quoteCharacter = '`')
+    @CsvFileSource(files = "../../store-api/src/test/resources/spellings.txt", delimiter = '|', quoteCharacter = '`')
     void fileEnvironmentAndFlagsAcceptTheCommonSpellings(String kind, String typed, String meaning) throws IOException {
         String text = typed.replace("\\n", "\n");
         String yaml = "typed:\n  " + kind + ": \"" + typed.replace("\"", "\\\"") + "\"\n";

@@ -40,7 +40,7 @@ public final class ConsoleFiles implements HttpService {
     private static final String PREFIX = "/ui/";
     private static final String INDEX = "index.html";
     private static final String SETTINGS_MARK = "<!-- The node inserts its settings here. -->";
-    private static final String RESOURCES = "/dev/store/server/console/web/";
+    private static final String RESOURCES = "/dev/store/server/node/console/web/";
 
     /** No segment begins with a dot, so a path cannot leave the directory. */
     private static final Pattern FILE = Pattern.compile("(?:[\\w@-][\\w@.-]*+/){0,16}[\\w@-][\\w@.-]*\\.(\\w+)");

@@ -1,4 +1,4 @@
-package dev.store.server.node.runtime;
+package dev.store.server.kernel.node;
 
 import ch.qos.logback.classic.ClassicConstants;
 import ch.qos.logback.classic.Level;

@@ -1,0 +1,5 @@
+/** The interface between a link and the data that it copies. */
+@NullMarked
+package dev.store.server.regions.copy;
+
+import org.jspecify.annotations.NullMarked;
