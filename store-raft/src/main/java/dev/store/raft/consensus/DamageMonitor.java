@@ -48,15 +48,15 @@ final class DamageMonitor implements AutoCloseable {
     DamageMonitor(ReplicaCore core, DamageHandler damage) throws IOException {
         this.core = core;
         this.damage = damage;
-        this.files = new DamagedFiles(core.options().dataDirectory());
+        this.files = new DamagedFiles(core.options.dataDirectory());
         this.repairing = files.reason();
         this.scrubber = new Scrubber(core, damage);
         this.executor = new ScheduledThreadPoolExecutor(
-                1, new NamedThreads("repair-" + core.options().self().name()), (task, ended) -> {});
+                1, new NamedThreads("repair-" + core.options.self().name()), (task, ended) -> {});
     }
 
     void start() {
-        if (OwnMembership.isAdmitted(core.raft().division())) {
+        if (OwnMembership.isAdmitted(core.raft.division())) {
             repairing = null;
         }
         scrubber.start();
@@ -86,13 +86,13 @@ final class DamageMonitor implements AutoCloseable {
                     + files.directory() + ": " + repaired);
         } else if (hasOldFiles) {
             // Without a working majority, or after new damage, a rescue may need the old files.
-            String advice = known == null && core.status().info().ready()
+            String advice = known == null && core.status.info().ready()
                     ? "check the disk, and then delete "
                     : "its old files are in ";
             explained.addProblems("was repaired after damage; " + advice + files.directory());
         }
-        String refusal = core.snapshots().checks().refusal();
-        if (refusal != null && !core.status().info().ready()) {
+        String refusal = core.snapshots.checks().refusal();
+        if (refusal != null && !core.status.info().ready()) {
             explained.addProblems(refusal);
         }
         return explained.build();
@@ -101,14 +101,14 @@ final class DamageMonitor implements AutoCloseable {
     private void check() {
         try {
             hasOldFiles = Files.exists(files.directory());
-            if (repairing != null && OwnMembership.isAdmitted(core.raft().division())) {
+            if (repairing != null && OwnMembership.isAdmitted(core.raft.division())) {
                 repairing = null;
-                LOG.info("member {} was repaired", core.options().self().name());
+                LOG.info("member {} was repaired", core.options.self().name());
             }
             String known = damage.known();
             if (known != null) {
                 repair(known);
-            } else if (core.disk().isNearlyFull()
+            } else if (core.disk.isNearlyFull()
                     && Files.exists(files.directory())
                     && majority().exists()) {
                 Directories.delete(files.directory());
@@ -117,7 +117,7 @@ final class DamageMonitor implements AutoCloseable {
                         files.directory());
             }
         } catch (IOException | RuntimeException e) {
-            if (!core.isClosed()) {
+            if (!core.closed.get()) {
                 LOG.warn("the repair is delayed: {}", ReplicaException.describe(e));
             }
         }
@@ -125,16 +125,16 @@ final class DamageMonitor implements AutoCloseable {
 
     private void repair(String known) throws IOException {
         HealthyMajority majority = majority();
-        if (core.leads()) {
+        if (core.leadership.leading()) {
             majority.healthy().stream()
                     .max(Comparator.comparingLong(status -> status.getLog().getLastIndex()))
-                    .ifPresent(best -> core.local()
+                    .ifPresent(best -> core.local
                             .transferLeadership(RaftIds.name(best.getName()))
                             .copy()
                             .orTimeout(10, TimeUnit.SECONDS)
                             .join());
         }
-        if (majority.exists() && !core.isClosed()) {
+        if (majority.exists() && !core.closed.get()) {
             files.decide(known);
             restart();
         } else if (!advised) {
@@ -144,7 +144,7 @@ final class DamageMonitor implements AutoCloseable {
     }
 
     private void stop(String known) {
-        if (core.isClosed()) {
+        if (core.closed.get()) {
             return;
         }
         try {
@@ -162,18 +162,17 @@ final class DamageMonitor implements AutoCloseable {
     }
 
     private void restart() {
-        damage.restart("member \"" + core.options().self().name() + "\" has damaged files to repair");
+        damage.restart("member \"" + core.options.self().name() + "\" has damaged files to repair");
         close();
     }
 
     private HealthyMajority majority() {
         Map<String, String> voters = new TreeMap<>();
-        for (RaftPeer voter : core.raft().division().getRaftConf().getCurrentPeers()) {
+        for (RaftPeer voter : core.raft.division().getRaftConf().getCurrentPeers()) {
             voters.put(
-                    RaftIds.name(voter.getId()),
-                    core.raft().endpoints().of(voter).client());
+                    RaftIds.name(voter.getId()), core.raft.endpoints().of(voter).client());
         }
-        return new HealthyMajority(core.options(), core.raft().endpoints(), voters);
+        return new HealthyMajority(core.options, core.raft.endpoints(), voters);
     }
 
     @Override

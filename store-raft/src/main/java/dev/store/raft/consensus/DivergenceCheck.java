@@ -42,11 +42,11 @@ final class DivergenceCheck {
      * ignored.
      */
     void check() {
-        Collection<RaftPeer> voters = core.raft().division().getRaftConf().getCurrentPeers();
+        Collection<RaftPeer> voters = core.raft.division().getRaftConf().getCurrentPeers();
         List<CompletableFuture<StateHashes>> responses = voters.stream()
-                .filter(voter -> !voter.getId().equals(core.raft().self()))
+                .filter(voter -> !voter.getId().equals(core.raft.self()))
                 .filter(voter -> voter.getClientAddress() != null)
-                .map(voter -> core.raft()
+                .map(voter -> core.raft
                         .endpoints()
                         .at(voter.getClientAddress())
                         .stateHashes()
@@ -54,7 +54,7 @@ final class DivergenceCheck {
                         .exceptionally(failure -> StateHashes.getDefaultInstance()))
                 .toList();
         if (responses.isEmpty()) {
-            core.disk().updateVoters(voters.size(), 0);
+            core.disk.updateVoters(voters.size(), 0);
             return;
         }
         if (!inFlight.compareAndSet(false, true)) {
@@ -63,20 +63,20 @@ final class DivergenceCheck {
         var _ = CompletableFuture.allOf(responses.toArray(CompletableFuture[]::new))
                 .whenComplete((done, failure) -> {
                     inFlight.set(false);
-                    if (!core.isClosed()) {
+                    if (!core.closed.get()) {
                         List<StateHashes> others =
                                 responses.stream().map(CompletableFuture::join).toList();
                         long full = others.stream()
                                 .filter(StateHashes::getDiskShort)
                                 .count();
-                        core.disk().updateVoters(voters.size(), full);
+                        core.disk.updateVoters(voters.size(), full);
                         compare(others, voters.size());
                     }
                 });
     }
 
     private void compare(List<StateHashes> others, int voters) {
-        Difference difference = difference(core.holder().with(Keyspace::recentHashes), others, voters);
+        Difference difference = difference(core.holder.with(Keyspace::recentHashes), others, voters);
         if (difference == null) {
             return;
         }
@@ -84,13 +84,13 @@ final class DivergenceCheck {
                 + Long.toHexString(difference.ours()) + ", " + difference.voters() + " of " + voters + " voters have "
                 + Long.toHexString(difference.theirs());
         try {
-            DataDirectory.markDiverged(core.options().dataDirectory(), details);
+            DataDirectory.markDiverged(core.options.dataDirectory(), details);
         } catch (IOException e) {
             LOG.error("cannot write the marker file {}", DataDirectory.DIVERGED, e);
         }
-        core.fatal(
-                "the state of member \"" + core.options().self().name() + "\" differs from the others': " + details
-                        + ". " + DataDirectory.REPLACEMENT_ADVICE,
+        core.events.fatal(
+                "the state of member \"" + core.options.self().name() + "\" differs from the others': " + details + ". "
+                        + DataDirectory.REPLACEMENT_ADVICE,
                 null);
     }
 

@@ -32,11 +32,11 @@ final class Housekeeping {
         this.core = core;
         this.background = background;
         this.writer = new SnapshotWriter(
-                core.options(),
-                core.snapshots(),
-                core.raft()::takeSnapshot,
-                () -> core.applied().index(),
-                () -> core.raft().division().getInfo().getLeaderId() == null,
+                core.options,
+                core.snapshots,
+                core.raft::takeSnapshot,
+                () -> core.applied.index(),
+                () -> core.raft.division().getInfo().getLeaderId() == null,
                 background);
     }
 
@@ -44,47 +44,47 @@ final class Housekeeping {
         Supervisor supervisor = new Supervisor(core);
         Progress progress = new Progress(core);
         SnapshotSchedule snapshots = new SnapshotSchedule(
-                core.options().storage(), LogMemory.CURRENT, core.snapshots(), core.raft()::takeSnapshot, progress);
+                core.options.storage(), LogMemory.CURRENT, core.snapshots, core.raft::takeSnapshot, progress);
         every(250, supervisor::check);
         DivergenceCheck divergence = new DivergenceCheck(core);
         every(500, () -> {
             // A snapshot of a damaged state would displace the older snapshots and the log, which a rescue needs.
-            if (!core.isDamaged()) {
+            if (!core.damage.isDamaged()) {
                 snapshots.check();
             }
         });
         FlushSchedule flushes = new FlushSchedule(progress::bytesApplied, progress::flush);
         every(FlushSchedule.INTERVAL.toMillis(), () -> {
-            if (!core.isDamaged() && !core.disk().isNearlyFull()) {
+            if (!core.damage.isDamaged() && !core.disk.isNearlyFull()) {
                 flushes.check();
             }
         });
         CommitIndexMarkerFile mark = new CommitIndexMarkerFile(
-                core.options().dataDirectory(),
-                () -> core.raft().division().getRaftLog().getLastCommittedIndex());
+                core.options.dataDirectory(),
+                () -> core.raft.division().getRaftLog().getLastCommittedIndex());
         every(500, mark::update);
         every(3_000, divergence::check);
-        every(500, new PeerMonitor(core.raft(), core.appenders(), core.options().timings())::check);
-        every(1_000, core.disk()::check);
-        every(1_000, core.status()::measure);
-        every(2_000, new IncomingSnapshotCleaner(core.options().dataDirectory(), System::nanoTime)::cleanUp);
+        every(500, new PeerMonitor(core.raft, core.appenders, core.options.timings())::check);
+        every(1_000, core.disk::check);
+        every(1_000, core.status::measure);
+        every(2_000, new IncomingSnapshotCleaner(core.options.dataDirectory(), System::nanoTime)::cleanUp);
     }
 
     /** Exposes the replica's progress to the snapshot schedule. */
     private record Progress(ReplicaCore core) implements SnapshotSchedule.Progress {
         @Override
         public long bytesApplied() {
-            return core.machine().bytesApplied();
+            return core.machine.bytesApplied();
         }
 
         @Override
         public long appliedIndex() {
-            return core.applied().index();
+            return core.applied.index();
         }
 
         @Override
         public void flush() {
-            var _ = core.holder().with(keyspace -> {
+            var _ = core.holder.with(keyspace -> {
                 keyspace.flush();
                 return true;
             });
@@ -100,7 +100,7 @@ final class Housekeeping {
             task.run();
         } catch (RuntimeException | Error e) {
             // Catch errors too, because the executor would silently stop repeating the task.
-            if (!core.isClosed()) {
+            if (!core.closed.get()) {
                 LOG.warn("a background task failed", e);
             }
         }
@@ -108,11 +108,10 @@ final class Housekeeping {
 
     /** Throws if the state has applied an index that neither the log nor a snapshot reaches. */
     void checkLogReachesState() {
-        long log = core.raft().division().getRaftLog().getNextIndex() - 1;
-        SnapshotStore.Snapshot snapshot = core.snapshots().latest();
+        long log = core.raft.division().getRaftLog().getNextIndex() - 1;
+        SnapshotStore.Snapshot snapshot = core.snapshots.latest();
         long reached = Math.max(log, snapshot == null ? -1 : snapshot.position().getIndex());
-        LogEndCheck.require(
-                core.options(), "the state machine has applied", core.applied().index(), reached);
+        LogEndCheck.require(core.options, "the state machine has applied", core.applied.index(), reached);
     }
 
     CompletableFuture<SnapshotFile> writeSnapshot(Path file) {

@@ -22,17 +22,17 @@ record RatisBackupSource(ReplicaCore core) implements BackupSource {
 
     @Override
     public FoundingId founding() {
-        return core.raft().recipientCheck().founding().id();
+        return core.raft.recipientCheck().founding().id();
     }
 
     @Override
     public Keyspace.AppliedState applied() {
-        return core.holder().with(Keyspace::appliedState);
+        return core.holder.with(Keyspace::appliedState);
     }
 
     @Override
     public long snapshotIndex() {
-        SnapshotStore.Snapshot latest = core.snapshots().latest();
+        SnapshotStore.Snapshot latest = core.snapshots.latest();
         return latest == null ? -1 : latest.position().getIndex();
     }
 
@@ -41,7 +41,7 @@ record RatisBackupSource(ReplicaCore core) implements BackupSource {
         if (from > through.index()) {
             return true;
         }
-        Path log = DataDirectory.logDirectory(core.options());
+        Path log = DataDirectory.logDirectory(core.options);
         requireOnDisk(log, through);
         LogFiles.End end = LogFiles.readWhileWritten(log, from, entry -> {
             if (entry.getIndex() <= through.index() && entry.hasStateMachineLogEntry()) {
@@ -74,14 +74,14 @@ record RatisBackupSource(ReplicaCore core) implements BackupSource {
 
     @Override
     public Checkpoint checkpoint() throws IOException {
-        Path directory = core.snapshots().getTmpDir().toPath().resolve("export-backup");
+        Path directory = core.snapshots.getTmpDir().toPath().resolve("export-backup");
         Directories.delete(directory);
         try {
-            var _ = core.holder().with(keyspace -> {
+            var _ = core.holder.with(keyspace -> {
                 keyspace.checkpoint(directory);
                 return true;
             });
-            StateFormat.Summary state = core.snapshots().checks().format().inspect(directory);
+            StateFormat.Summary state = core.snapshots.checks().format().inspect(directory);
             return new Checkpoint(directory, state.index(), state.revision(), state.tables());
         } catch (RuntimeException e) {
             Directories.delete(directory);

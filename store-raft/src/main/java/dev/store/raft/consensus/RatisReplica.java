@@ -69,12 +69,12 @@ public final class RatisReplica implements Replica {
         this.timeout = timeout;
         this.keepAlives = new KeepAliveBatcher(
                 this::renewAtLeader,
-                core.timer(),
+                core.threads.timer(),
                 detached,
                 LinearizableReads.OVERTAKEN_AFTER,
                 KeepAliveBatcher.LINGER);
-        this.served = new RemoteCallHandler(core.local(), core.commitNotifier()::wanted);
-        this.readYourWrites = new ReadYourWrites(core::leads, core.applied(), core.linearizableReads()::await);
+        this.served = new RemoteCallHandler(core.local, core.commitNotifier::wanted);
+        this.readYourWrites = new ReadYourWrites(core.leadership::leading, core.applied, core.linearizableReads::await);
     }
 
     /**
@@ -87,7 +87,7 @@ public final class RatisReplica implements Replica {
         // Long enough for an election to finish, and short enough that a caller gets an error before its own deadline.
         Duration timeout = options.timings().electionMax().multipliedBy(3);
         RatisReplica replica = new RatisReplica(
-                options, ReplicaCore.start(options, dependencies), dependencies.members()::runDetached, timeout);
+                options, ReplicaLifecycle.start(options, dependencies), dependencies.members()::runDetached, timeout);
         if (options.loneFounding().isPresent() && replica.info().members().size() > 1) {
             replica.close();
             throw new ReplicaException(options.loneFounding().get());
@@ -97,7 +97,7 @@ public final class RatisReplica implements Replica {
 
     @Override
     public ReplicaInfo info() {
-        return core.status().info(held.getAsBoolean());
+        return core.status.info(held.getAsBoolean());
     }
 
     @Override
@@ -107,45 +107,45 @@ public final class RatisReplica implements Replica {
 
     @Override
     public ReplicaHealth health() {
-        return core.progress().health();
+        return core.progress.health();
     }
 
     @Override
     public boolean isLeftBehind() {
-        return core.progress().isLeftBehind();
+        return core.progress.isLeftBehind();
     }
 
     @Override
     public LeaderContact leaderContact() {
-        return core.progress().leaderContact();
+        return core.progress.leaderContact();
     }
 
     @Override
     public boolean isLeader() {
-        return core.raft().division().getInfo().isLeader();
+        return core.raft.division().getInfo().isLeader();
     }
 
     @Override
     public long term() {
-        return core.raft().division().getInfo().getCurrentTerm();
+        return core.raft.division().getInfo().getCurrentTerm();
     }
 
     @Override
     public ClusterIncarnation incarnation() {
-        if (!core.restored().hasBegun()) {
+        if (!core.restored.hasBegun()) {
             throw new StoreException(ErrorCode.NOT_READY, "the restored cluster waits for its first leader");
         }
-        return core.holder().with(Keyspace::incarnation);
+        return core.holder.with(Keyspace::incarnation);
     }
 
     @Override
     public AccessTable access() {
-        return core.holder().with(Keyspace::access);
+        return core.holder.with(Keyspace::access);
     }
 
     @Override
     public int featureLevel() {
-        return core.holder().with(Keyspace::featureLevel);
+        return core.holder.with(Keyspace::featureLevel);
     }
 
     @Override
@@ -165,7 +165,7 @@ public final class RatisReplica implements Replica {
 
     @Override
     public void trace(WriteTraceListener observer) {
-        core.proposer().trace(observer);
+        core.proposer.trace(observer);
     }
 
     @Override
@@ -175,7 +175,7 @@ public final class RatisReplica implements Replica {
     }
 
     private CompletableFuture<CommandResult> checkAndPropose(Command command, Duration atMost) {
-        return core.progress().admit(true, () -> {
+        return core.progress.admit(true, () -> {
             CompletableFuture<Void> checked = check.apply(command);
             return checked == null
                     ? proposeAdmitted(command, atMost)
@@ -185,24 +185,23 @@ public final class RatisReplica implements Replica {
 
     private <T> CompletableFuture<T> callLeader(
             Duration wait, RetrySafety safety, Function<MemberCalls, CompletableFuture<T>> call) {
-        return core.progress().admit(false, () -> core.leader().call(wait, safety, call));
+        return core.progress.admit(false, () -> core.leader.call(wait, safety, call));
     }
 
     private CompletableFuture<CommandResult> proposeAdmitted(Command command, Duration atMost) {
         Duration wait = shorter(timeout, atMost);
-        if (core.gate().isOpen()) {
+        if (core.gate.isOpen()) {
             return send(command, wait);
         }
         return send(ReplicaCore.noOp(), wait)
-                .thenCompose(result -> core.linearizableReads().await(wait))
-                .thenCompose(applied -> core.gate().isOpen()
+                .thenCompose(result -> core.linearizableReads.await(wait))
+                .thenCompose(applied -> core.gate.isOpen()
                         ? send(command, wait)
-                        : CompletableFuture.failedFuture(new StoreException(
-                                ErrorCode.NOT_READY, core.gate().problem())));
+                        : CompletableFuture.failedFuture(new StoreException(ErrorCode.NOT_READY, core.gate.problem())));
     }
 
     private CompletableFuture<CommandResult> send(Command command, Duration wait) {
-        return core.leader()
+        return core.leader
                 .call(
                         wait,
                         command.hasOperation() ? RetrySafety.DEDUPLICATED : RetrySafety.UNSAFE,
@@ -217,17 +216,17 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<Long> fresh(ReadOptions options, Duration timeout) {
-        return whenFresh(options, timeout).thenApply(done -> core.holder().currentRevision());
+        return whenFresh(options, timeout).thenApply(done -> core.holder.currentRevision());
     }
 
     @Override
     public KeyspaceView view() {
-        return core.holder().view();
+        return core.holder.view();
     }
 
     @Override
     public Keyspace.Newest newest(ByteString scopedKey) {
-        return core.holder().newest(scopedKey);
+        return core.holder.newest(scopedKey);
     }
 
     /** Completes when this member's state has the consistency that the options require. */
@@ -240,10 +239,10 @@ public final class RatisReplica implements Replica {
         long deadline = System.nanoTime() + timeout.toNanos();
         CompletableFuture<Void> fresh = options.getConsistency() == ReadConsistency.READ_CONSISTENCY_SERIALIZABLE
                 ? CompletableFuture.completedFuture(null)
-                : core.progress().admit(true, () -> core.linearizableReads().await(timeout));
+                : core.progress.admit(true, () -> core.linearizableReads.await(timeout));
         return options.getAtLeastRevision() == 0
                 ? fresh
-                : fresh.thenCompose(done -> core.applied().awaitRevision(options.getAtLeastRevision(), left(deadline)));
+                : fresh.thenCompose(done -> core.applied.awaitRevision(options.getAtLeastRevision(), left(deadline)));
     }
 
     private static Duration shorter(Duration one, Duration other) {
@@ -256,39 +255,38 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds) {
-        return core.progress().admitKeepAlive(() -> keepAlives.keepAlive(namespace, leaseIds));
+        return core.progress.admitKeepAlive(() -> keepAlives.keepAlive(namespace, leaseIds));
     }
 
     @Override
     public CompletableFuture<KeepAliveReply> keepAliveSoon(String namespace, List<Long> leaseIds) {
-        return core.progress().admitKeepAlive(() -> keepAlives.keepAliveSoon(namespace, leaseIds));
+        return core.progress.admitKeepAlive(() -> keepAlives.keepAliveSoon(namespace, leaseIds));
     }
 
     private CompletableFuture<KeepAliveReply> renewAtLeader(String namespace, List<Long> leaseIds) {
-        return core.progress()
+        return core.progress
                 .heartbeats()
-                .observe(core.local()
+                .observe(core.local
                         .currentTerm()
-                        .thenCompose(own -> core.leader()
-                                .call(
-                                        timeout,
-                                        RetrySafety.IDEMPOTENT,
-                                        member -> member.keepAlive(own, namespace, leaseIds))));
+                        .thenCompose(own -> core.leader.call(
+                                timeout,
+                                RetrySafety.IDEMPOTENT,
+                                member -> member.keepAlive(own, namespace, leaseIds))));
     }
 
     @Override
     public void setClientLoad(ClientLoad load) {
-        core.progress().heartbeats().setPortLoad(load);
+        core.progress.heartbeats().setPortLoad(load);
     }
 
     @Override
     public ExpiryPause expiryPause() {
-        return core.progress().heartbeats().pause();
+        return core.progress.heartbeats().pause();
     }
 
     @Override
     public Duration leaseOverdue() {
-        return core.progress().heartbeats().overdue();
+        return core.progress.heartbeats().overdue();
     }
 
     @Override
@@ -298,22 +296,22 @@ public final class RatisReplica implements Replica {
 
     @Override
     public Map<String, Long> leaseCounts() {
-        return core.holder().with(Keyspace::leaseCounts);
+        return core.holder.with(Keyspace::leaseCounts);
     }
 
     @Override
     public List<LeaseState> leases() {
-        return core.holder().with(Keyspace::leases);
+        return core.holder.with(Keyspace::leases);
     }
 
     @Override
     public Optional<LeaseState> lease(long leaseId) {
-        return core.holder().with(keyspace -> keyspace.lease(leaseId));
+        return core.holder.with(keyspace -> keyspace.lease(leaseId));
     }
 
     @Override
     public List<ByteString> leaseKeys(long leaseId) {
-        return core.holder().with(keyspace -> keyspace.leaseKeys(leaseId));
+        return core.holder.with(keyspace -> keyspace.leaseKeys(leaseId));
     }
 
     @Override
@@ -345,20 +343,18 @@ public final class RatisReplica implements Replica {
 
     @Override
     public History history() {
-        return core.holder();
+        return core.holder;
     }
 
     @Override
     public CompletableFuture<Void> awaitPhysicalCompaction(long revision) {
-        return core.holder().with(keyspace -> keyspace.awaitPhysicalCompaction(revision));
+        return core.holder.with(keyspace -> keyspace.awaitPhysicalCompaction(revision));
     }
 
     @Override
     public CompletableFuture<SnapshotFile> writeSnapshot(Path file) {
         // Ratis takes no snapshot at index 0. A new cluster leaves it with the entry that sets its feature level.
-        return core.applied()
-                .awaitIndex(1, timeout)
-                .thenCompose(applied -> core.housekeeping().writeSnapshot(file));
+        return core.applied.awaitIndex(1, timeout).thenCompose(applied -> core.housekeeping.writeSnapshot(file));
     }
 
     @Override
@@ -368,12 +364,12 @@ public final class RatisReplica implements Replica {
 
     @Override
     public boolean isDiskFull() {
-        return core.disk().isNearlyFull();
+        return core.disk.isNearlyFull();
     }
 
     @Override
     public WatchHub watchHub() {
-        return core.watches().hub();
+        return core.watches.hub();
     }
 
     @Override
@@ -383,12 +379,12 @@ public final class RatisReplica implements Replica {
 
     @Override
     public void handOver(Duration timeout) {
-        core.handOver(timeout);
+        core.handover.beforeShutdown(timeout);
     }
 
     @Override
     public void close() {
-        core.close();
+        ReplicaLifecycle.close(core);
     }
 
     /** The replica's internal components. */

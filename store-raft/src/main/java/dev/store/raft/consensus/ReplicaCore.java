@@ -1,7 +1,6 @@
 package dev.store.raft.consensus;
 
 import dev.store.api.v1.StatusResponse;
-import dev.store.raft.NamedThreads;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.DiskSpace;
@@ -17,7 +16,6 @@ import dev.store.raft.consensus.membership.Membership;
 import dev.store.raft.consensus.membership.MembershipUpkeep;
 import dev.store.raft.consensus.membership.VoterProbe;
 import dev.store.raft.consensus.membership.VoterStatus;
-import dev.store.raft.consensus.proposal.PendingBatch;
 import dev.store.raft.consensus.proposal.Proposer;
 import dev.store.raft.consensus.read.AppliedIndex;
 import dev.store.raft.consensus.read.LinearizableReads;
@@ -40,76 +38,50 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Creates and wires the components of a running replica, and shuts them down in the right order. */
-final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener {
-    private static final Logger LOG = LoggerFactory.getLogger(ReplicaCore.class);
-    private static final Duration RAFT_CLOSE_TIMEOUT = Duration.ofSeconds(15);
+/** Creates and wires the components of a replica. {@link ReplicaLifecycle} starts and stops them. */
+final class ReplicaCore {
 
-    private final ReplicaOptions options;
-    private final ReplicaDependencies dependencies;
-    private final DataDirectory dataDirectory;
-    private final ReplicaThreads threads;
+    final ReplicaOptions options;
+    final ReplicaDependencies dependencies;
+    final DataDirectory dataDirectory;
+    final ReplicaThreads threads;
 
-    private final Leadership leadership = new Leadership(this);
-    private final KeyspaceHolder holder = new KeyspaceHolder();
-    private final Appenders appenders = new Appenders();
-    private final ReplicaDependencies.WatchFeed watches;
-    private final AppliedIndex applied;
-    private final SnapshotStore snapshots;
-    private final DiskSpace disk;
-    private final StoreStateMachine machine;
-    private final RaftPort raft;
-    private final ReadIndex readIndex;
-    private final CommitNotifier commitNotifier;
-    private final RestoredCluster restored;
-    private final FeatureLevelNegotiator levels;
-    private final FeatureLevelGate gate;
-    private final Proposer proposer;
+    final ReplicaEvents events = new ReplicaEvents(this);
+    final Leadership leadership = new Leadership(events);
+    final KeyspaceHolder holder = new KeyspaceHolder();
+    final Appenders appenders = new Appenders();
+    final ReplicaDependencies.WatchFeed watches;
+    final AppliedIndex applied;
+    final SnapshotStore snapshots;
+    final DiskSpace disk;
+    final StoreStateMachine machine;
+    final RaftPort raft;
+    final ReadIndex readIndex;
+    final CommitNotifier commitNotifier;
+    final RestoredCluster restored;
+    final FeatureLevelNegotiator levels;
+    final FeatureLevelGate gate;
+    final Proposer proposer;
     private final Membership membership;
     private final CaughtUpMembers caughtUpMembers;
-    private final MembershipUpkeep upkeep;
-    private final LeaderHandover handover;
-    private final ProgressMonitor progress;
-    private final ReplicaStatus status;
-    private final LocalMember local;
-    private final LeaderRouter leader;
-    private final LinearizableReads linearizableReads;
-    private final Housekeeping housekeeping;
-    private final DamageMonitor damage;
-    private final LeaderFailureDetector failureDetector;
-    private final PeriodicWork periodicWork;
+    final MembershipUpkeep upkeep;
+    final LeaderHandover handover;
+    final ProgressMonitor progress;
+    final ReplicaStatus status;
+    final LocalMember local;
+    final LeaderRouter leader;
+    final LinearizableReads linearizableReads;
+    final Housekeeping housekeeping;
+    final DamageMonitor damage;
+    final LeaderFailureDetector failureDetector;
+    final PeriodicWork periodicWork;
 
-    private final AtomicBoolean closed = new AtomicBoolean();
-    private final AtomicBoolean failed = new AtomicBoolean();
+    final AtomicBoolean closed = new AtomicBoolean();
 
-    static ReplicaCore start(ReplicaOptions options, ReplicaDependencies dependencies) {
-        DataDirectory dataDirectory = DataDirectory.open(options, dependencies.clock());
-        ReplicaCore core = null;
-        StartRepair repair = new StartRepair(options, dependencies);
-        try {
-            StartChecks.requireFreePort(options.location().raftListen());
-            // Only a majority of the same history may justify a repair.
-            dependencies.members().checkFounding(OwnFounding.open(options, null));
-            repair.run();
-            core = new ReplicaCore(options, dependencies, dataDirectory);
-            core.start();
-            return core;
-        } catch (IOException | RuntimeException e) {
-            if (core != null) {
-                core.close();
-            }
-            closeQuietly(dataDirectory);
-            throw repair.failed(StartChecks.explain(options, e));
-        }
-    }
-
-    private ReplicaCore(ReplicaOptions options, ReplicaDependencies dependencies, DataDirectory dataDirectory)
+    ReplicaCore(ReplicaOptions options, ReplicaDependencies dependencies, DataDirectory dataDirectory)
             throws IOException {
         this.options = options;
         this.dependencies = dependencies;
@@ -128,7 +100,7 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
         EmptyStart emptyStart = dependencies.emptyStart(options);
         OwnFounding founding = emptyStart.beforeRatis(snapshots.latest());
 
-        this.machine = new StoreStateMachine(snapshots, newLiveDirectories(), holder, applied, this);
+        this.machine = new StoreStateMachine(snapshots, newLiveDirectories(), holder, applied, events);
         this.raft = new RaftPort(options, appenders, machine, dependencies.members(), founding);
         Duration electionMax = options.timings().electionMax();
         VoterStatus voters = new VoterStatus(raft::division, raft.endpoints());
@@ -249,21 +221,8 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
                         }));
     }
 
-    private void start() throws IOException {
-        upkeep.beforeStart();
-        raft.start();
-        progress.start(threads.timer());
-        upkeep.start();
-        housekeeping.checkLogReachesState();
-        proposer.start();
-        periodicWork.start(threads);
-        housekeeping.start();
-        damage.start();
-        levels.start(threads.background(), Duration.ofSeconds(1));
-    }
-
     /** Appends a no-op entry. */
-    private void appendNoOp() {
+    void appendNoOp() {
         var _ = commitNoOp();
     }
 
@@ -297,219 +256,5 @@ final class ReplicaCore implements StoreStateMachine.Events, Leadership.Listener
     private boolean stillLeads(Leadership.Term term) {
         var info = raft.division().getInfo();
         return info.isLeader() && info.getCurrentTerm() == term.number();
-    }
-
-    // ---- state machine events
-
-    @Override
-    public void leaderReady() {
-        leadership.gain(raft.division().getInfo().getCurrentTerm());
-        commitNotifier.settled();
-        if (!restored.hasBegun() || !gate.isOpen()) {
-            appendNoOp();
-        }
-    }
-
-    @Override
-    public void logUnreadable() {
-        damage.scrubNow();
-    }
-
-    @Override
-    public void notLeader() {
-        leadership.lose();
-    }
-
-    @Override
-    public void stateReplaced(long revision, long compactRevision) {
-        if (revision > 0) {
-            watches.listener().onSnapshotInstalled(revision, compactRevision);
-        }
-    }
-
-    @Override
-    public void fatal(String reason, @Nullable Throwable cause) {
-        if (!closed.get() && failed.compareAndSet(false, true)) {
-            LOG.error("member {} is shutting down: {}", options.self().name(), reason, cause);
-            dependencies.fatal().fatal(reason, cause);
-        }
-    }
-
-    @Override
-    public @Nullable PendingBatch pending(RaftClientRequest request) {
-        return raft.pending(request);
-    }
-
-    // ---- leadership events
-
-    @Override
-    public void gained(long term) {
-        holder.with(keyspace -> {
-            dependencies.leases().lead(term, keyspace.leaseTimeMs(), keyspace.leases());
-            return true;
-        });
-        LOG.info("member {} became the leader in term {}", options.self().name(), term);
-    }
-
-    @Override
-    public void lost() {
-        dependencies.leases().follow();
-        readIndex.fail();
-        LOG.info("member {} is no longer the leader", options.self().name());
-    }
-
-    // ---- components
-
-    ReplicaOptions options() {
-        return options;
-    }
-
-    FeatureLevelGate gate() {
-        return gate;
-    }
-
-    Leadership leadership() {
-        return leadership;
-    }
-
-    RestoredCluster restored() {
-        return restored;
-    }
-
-    boolean leads() {
-        return leadership.leading();
-    }
-
-    CommitNotifier commitNotifier() {
-        return commitNotifier;
-    }
-
-    LeaderRouter leader() {
-        return leader;
-    }
-
-    ScheduledExecutorService timer() {
-        return threads.timer();
-    }
-
-    LinearizableReads linearizableReads() {
-        return linearizableReads;
-    }
-
-    Proposer proposer() {
-        return proposer;
-    }
-
-    LocalMember local() {
-        return local;
-    }
-
-    AppliedIndex applied() {
-        return applied;
-    }
-
-    KeyspaceHolder holder() {
-        return holder;
-    }
-
-    ProgressMonitor progress() {
-        return progress;
-    }
-
-    ReplicaStatus status() {
-        return status;
-    }
-
-    LeaderFailureDetector failureDetector() {
-        return failureDetector;
-    }
-
-    Housekeeping housekeeping() {
-        return housekeeping;
-    }
-
-    ReplicaDependencies.WatchFeed watches() {
-        return watches;
-    }
-
-    RaftPort raft() {
-        return raft;
-    }
-
-    Appenders appenders() {
-        return appenders;
-    }
-
-    StoreStateMachine machine() {
-        return machine;
-    }
-
-    SnapshotStore snapshots() {
-        return snapshots;
-    }
-
-    DiskSpace disk() {
-        return disk;
-    }
-
-    boolean isDamaged() {
-        return damage.isDamaged();
-    }
-
-    boolean isClosed() {
-        return closed.get();
-    }
-
-    // ---- shutdown
-
-    void close() {
-        if (!closed.compareAndSet(false, true)) {
-            return;
-        }
-        handOver(LeaderHandover.TIMEOUT);
-        proposer.close();
-        watches.hub().close();
-        threads.stopPeriodicWork();
-        upkeep.close();
-        damage.close();
-        boolean ended = closeRaft();
-        leadership.lose();
-        applied.close();
-        threads.stopReplies();
-        if (ended) {
-            holder.close();
-            closeQuietly(dataDirectory);
-        } else {
-            // The apply thread may still be running, and RocksDB must not be closed under it. The process is exiting
-            // anyway.
-            LOG.warn(
-                    "member {}: Ratis did not shut down within {}",
-                    options.self().name(),
-                    RAFT_CLOSE_TIMEOUT);
-        }
-    }
-
-    /** Closes Ratis with a timeout. Ratis waits for its threads indefinitely, which a stopping process must not do. */
-    private boolean closeRaft() {
-        Thread closer = new NamedThreads("close-" + options.self().name()).newThread(() -> closeQuietly(raft));
-        closer.start();
-        try {
-            return closer.join(RAFT_CLOSE_TIMEOUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return !closer.isAlive();
-        }
-    }
-
-    void handOver(Duration timeout) {
-        handover.beforeShutdown(timeout);
-    }
-
-    private static void closeQuietly(AutoCloseable part) {
-        try {
-            part.close();
-        } catch (Exception e) {
-            LOG.warn("cannot close {}: {}", part.getClass().getSimpleName(), e.toString());
-        }
     }
 }

@@ -60,7 +60,7 @@ final class Scrubber implements AutoCloseable {
     Scrubber(ReplicaCore core, DamageHandler damage) {
         this.core = core;
         this.damage = damage;
-        this.thread = new NamedThreads("scrub-" + core.options().self().name()).newThread(this::run);
+        this.thread = new NamedThreads("scrub-" + core.options.self().name()).newThread(this::run);
     }
 
     void start() {
@@ -85,7 +85,7 @@ final class Scrubber implements AutoCloseable {
 
     private void run() {
         long pauseMillis = FIRST_PAUSE.toMillis();
-        while (!core.isClosed()) {
+        while (!core.closed.get()) {
             try {
                 boolean _ = wakeUps.tryAcquire(pauseMillis, TimeUnit.MILLISECONDS);
                 wakeUps.drainPermits();
@@ -93,7 +93,7 @@ final class Scrubber implements AutoCloseable {
             } catch (InterruptedException | CancellationException e) {
                 return;
             } catch (IOException | RuntimeException e) {
-                if (!core.isClosed()) {
+                if (!core.closed.get()) {
                     LOG.warn("the scrub could not read all files, and will be repeated: {}", e.toString());
                 }
             }
@@ -121,7 +121,7 @@ final class Scrubber implements AutoCloseable {
         }
         pause(RECHECK_PAUSE.toMillis());
         String second = finding(check);
-        if (first.equals(second) && !core.isClosed()) {
+        if (first.equals(second) && !core.closed.get()) {
             damage.found(first);
         }
         return second == null;
@@ -137,14 +137,14 @@ final class Scrubber implements AutoCloseable {
     }
 
     private void checkLog() throws IOException {
-        RaftLog log = core.raft().division().getRaftLog();
+        RaftLog log = core.raft.division().getRaftLog();
         long first = log.getStartIndex();
         // Later entries may be half written, or about to be replaced.
         long last = Math.min(log.getLastCommittedIndex(), log.getFlushIndex());
         if (first < 0 || last < first) {
             return;
         }
-        Path directory = DataDirectory.logDirectory(core.options());
+        Path directory = DataDirectory.logDirectory(core.options);
         try {
             LogFiles.End end = LogFiles.read(directory, first, entry -> pace(entry.getSerializedSize()));
             if (end.next() <= last && log.getTermIndex(end.next()) != null) {
@@ -156,25 +156,24 @@ final class Scrubber implements AutoCloseable {
     }
 
     private void checkLiveState() throws IOException {
-        List<Path> states = LiveDirectories.list(core.options().dataDirectory());
+        List<Path> states = LiveDirectories.list(core.options.dataDirectory());
         if (states.isEmpty()) {
-            throw new DamageException(core.options().dataDirectory().resolve("db") + ": the state is missing");
+            throw new DamageException(core.options.dataDirectory().resolve("db") + ": the state is missing");
         }
-        checkTables(core.snapshots().checks().format().inspect(states.get(states.size() - 1)));
+        checkTables(core.snapshots.checks().format().inspect(states.get(states.size() - 1)));
     }
 
     private void checkSnapshots() throws IOException {
-        Set<Path> snapshots = new TreeSet<>(SnapshotStore.list(core.options().dataDirectory()));
-        SnapshotStore.Snapshot latest = core.snapshots().latest();
+        Set<Path> snapshots = new TreeSet<>(SnapshotStore.list(core.options.dataDirectory()));
+        SnapshotStore.Snapshot latest = core.snapshots.latest();
         if (latest != null) {
             snapshots.add(latest.directory());
         }
         for (Path snapshot : snapshots) {
             try {
-                checkTables(
-                        core.snapshots().checks().format().inspectSnapshot(snapshot, SnapshotStore.index(snapshot)));
+                checkTables(core.snapshots.checks().format().inspectSnapshot(snapshot, SnapshotStore.index(snapshot)));
             } catch (DamageException e) {
-                if (core.snapshots().retains(snapshot)) {
+                if (core.snapshots.retains(snapshot)) {
                     throw e;
                 }
             }

@@ -1,29 +1,15 @@
 package dev.store.raft.consensus;
 
-import dev.store.raft.consensus.log.AppliedMarkerFile;
 import dev.store.raft.consensus.log.FollowerLogNeeds;
-import dev.store.raft.consensus.log.LogEndCheck;
-import dev.store.raft.consensus.log.LogFiles;
-import dev.store.raft.consensus.log.LogReplay;
-import dev.store.raft.consensus.log.LogRetention;
-import dev.store.raft.consensus.log.LogSyncs;
-import dev.store.raft.consensus.log.UnappliedEntries;
 import dev.store.raft.consensus.proposal.PendingBatch;
 import dev.store.raft.consensus.read.AppliedIndex;
 import dev.store.raft.consensus.replication.PersistentState;
-import dev.store.raft.consensus.replication.RaftSettings;
 import dev.store.raft.consensus.snapshot.LiveDirectories;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
-import dev.store.raft.keyspace.Keyspace;
-import dev.store.raft.keyspace.LogPosition;
-import dev.store.raft.v1.CommandResult;
-import dev.store.raft.v1.LogBatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.apache.ratis.protocol.Message;
@@ -31,7 +17,6 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.statemachine.StateMachineStorage;
@@ -43,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The Ratis state machine, which applies committed entries to the keyspace and takes and installs snapshots.
+ * The state machine as Ratis sees it. It passes Ratis' calls to {@link AppliedState}, {@link StateSnapshots} and {@link LogDurability}.
  *
  * <p>Entries arrive in order on one thread. That thread only applies them; responses are sent from another executor. An
  * application error is an ordinary result. An exception here means that this member can no longer follow the log, so it
@@ -55,26 +40,13 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
             "the Raft log can no longer be written; check the disk, then start this member again";
 
     private final SnapshotStore snapshots;
-    private final LiveDirectories live;
     private final KeyspaceHolder holder;
-    private final AppliedIndex appliedIndex;
     private final Events events;
-    /** The keyspace that the apply thread writes to. Only that thread replaces it. */
-    private volatile LiveDirectories.@Nullable Live current;
+    private final AppliedState state;
+    private final StateSnapshots stateSnapshots;
 
-    private final FollowerLogNeeds logNeeds = new FollowerLogNeeds();
-    private volatile @Nullable LogRetention retention;
-    private volatile @Nullable LogSyncs logSyncs;
-    private volatile @Nullable UnappliedEntries unapplied;
-    /** Null during the replay at startup, so that a crash in it leaves the recorded position unchanged. */
-    private volatile @Nullable AppliedMarkerFile appliedMarker;
-
-    /** The last index that Ratis has delivered. After a start, the state is ahead of it until a leader is known. */
-    private volatile long delivered = RaftLog.INVALID_LOG_INDEX;
-
+    private volatile @Nullable LogDurability durability;
     private volatile boolean dismissed;
-    private volatile TermIndex applied = TermIndex.INITIAL_VALUE;
-    private final AtomicLong bytesApplied = new AtomicLong();
 
     /**
      * Receives the state machine's events. Ratis threads call these methods, some while holding locks, so they must not
@@ -114,10 +86,10 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
             AppliedIndex appliedIndex,
             Events events) {
         this.snapshots = snapshots;
-        this.live = live;
         this.holder = holder;
-        this.appliedIndex = appliedIndex;
         this.events = events;
+        this.state = new AppliedState(holder, appliedIndex);
+        this.stateSnapshots = new StateSnapshots(snapshots, live, state);
     }
 
     // ---- lifecycle
@@ -126,71 +98,23 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     public void initialize(RaftServer raftServer, RaftGroupId raftGroupId, RaftStorage storage) throws IOException {
         super.initialize(raftServer, raftGroupId, storage);
         Path logDirectory = storage.getStorageDir().getCurrentDir().toPath();
-        retention = RaftSettings.retention(raftServer.getProperties(), logDirectory, logNeeds);
-        logSyncs = new LogSyncs(
-                logDirectory, () -> raftServer.getDivision(raftGroupId).getRaftLog());
-        unapplied = new UnappliedEntries(() -> raftServer.getDivision(raftGroupId));
+        durability = new LogDurability(logDirectory, () -> raftServer.getDivision(raftGroupId));
         getLifeCycle().transition(LifeCycle.State.STARTING);
-        use(live.open(snapshots.latest()));
-        LogEndCheck.requireStart(logDirectory, applied.getIndex());
-        ensureSnapshot(logDirectory);
-        retainFromSnapshot();
+        stateSnapshots.open(raftServer.getProperties(), logDirectory);
+        if (stateSnapshots.leavesGapBefore(logDirectory)) {
+            takeSnapshot();
+        }
+        stateSnapshots.retainLog();
         // The changes in the stored state were delivered before the restart, to listeners that no longer exist.
         events.stateReplaced(holder.currentRevision(), holder.compactRevision());
-        replay(logDirectory);
-        appliedMarker = new AppliedMarkerFile(logDirectory);
-        getLifeCycle().transition(LifeCycle.State.RUNNING);
-    }
-
-    /** Applies the entries that the state has lost in a crash. */
-    private void replay(Path logDirectory) throws IOException {
-        long start = System.nanoTime();
-        long entries = LogReplay.run(snapshots.dataDirectory(), logDirectory, applied.getIndex(), entry -> {
+        state.replay(snapshots.dataDirectory(), logDirectory, entry -> {
             if (entry.hasStateMachineLogEntry()) {
                 apply(entry, null);
             } else {
                 notifyTermIndexUpdated(entry.getTerm(), entry.getIndex());
             }
         });
-        // Ratis delivers the same entries again, and they are counted then.
-        bytesApplied.set(0);
-        delivered = RaftLog.INVALID_LOG_INDEX;
-        if (entries > 0) {
-            LOG.info(
-                    "state recovered from the log: entries={} index={} after={}ms",
-                    entries,
-                    applied.getIndex(),
-                    (System.nanoTime() - start) / 1_000_000);
-        }
-    }
-
-    /**
-     * Takes a snapshot if there is none from which the log continues. This happens if the process died while Ratis
-     * replaced the snapshot directory, or if the latest snapshot was lost. Ratis applies from the latest snapshot
-     * onward, so the state itself must become the snapshot.
-     */
-    private void ensureSnapshot(Path logDirectory) throws IOException {
-        SnapshotInfo newest = getLatestSnapshot();
-        if ((newest == null || LogFiles.firstIndex(logDirectory) > newest.getIndex() + 1) && applied.getIndex() >= 0) {
-            takeSnapshot();
-        }
-    }
-
-    private void use(LiveDirectories.Live next) throws IOException {
-        LiveDirectories.Live previous = current;
-        current = next;
-        Keyspace keyspace = next.keyspace();
-        LogPosition position = keyspace.applied();
-        SnapshotStore.Snapshot snapshot = snapshots.latest();
-        // If the snapshot and the state are at the same index, the snapshot's term wins: a restored cluster restarts at
-        // term 1.
-        boolean same = snapshot != null && snapshot.position().getIndex() == position.index();
-        applied = snapshot != null && same ? snapshot.position() : TermIndex.valueOf(position.term(), position.index());
-        if (same) {
-            snapshots.recordRevision(keyspace.revision());
-        }
-        holder.replace(keyspace, previous == null ? () -> {} : previous::discard);
-        appliedIndex.advance(position.index(), keyspace.revision());
+        getLifeCycle().transition(LifeCycle.State.RUNNING);
     }
 
     @Override
@@ -208,54 +132,37 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     public void reinitialize() throws IOException {
         guarded("cannot install a snapshot from another member", () -> {
             getLifeCycle().transition(LifeCycle.State.STARTING);
-            install();
+            stateSnapshots.install();
+            LOG.info(
+                    "snapshot at index {} installed, revision {}",
+                    state.position().getIndex(),
+                    holder.currentRevision());
+            events.stateReplaced(holder.currentRevision(), holder.compactRevision());
             getLifeCycle().transition(LifeCycle.State.RUNNING);
             return true;
         });
     }
 
-    private void install() throws IOException {
-        snapshots.adoptInstalled();
-        SnapshotStore.Snapshot snapshot = snapshots.latest();
-        if (snapshot == null) {
-            throw new IOException("no complete snapshot exists after the installation");
-        }
-        use(live.openFrom(snapshot));
-        retainFromSnapshot();
-        LOG.info("snapshot at index {} installed, revision {}", applied.getIndex(), holder.currentRevision());
-        events.stateReplaced(holder.currentRevision(), holder.compactRevision());
-    }
-
     @Override
     public void close() {
         getLifeCycle().checkStateAndClose(holder::close);
-        AppliedMarkerFile marker = appliedMarker;
-        if (marker != null) {
-            marker.close();
-        }
+        state.close();
     }
 
     /** Called by the log writer thread before it syncs what it wrote. */
     @Override
     public CompletableFuture<Void> flush(long logIndex) {
-        force(syncs -> syncs.beforeSync(logIndex));
-        UnappliedEntries waiting = unapplied;
-        if (waiting != null) {
-            guarded(LOG_LOST, () -> {
-                waiting.written(logIndex, applied.getIndex());
-                return true;
-            });
-        }
+        onLog(log -> log.beforeSync(logIndex, state.position().getIndex()));
         return CompletableFuture.completedFuture(null);
     }
 
     @Override
     public void forceVote() {
-        force(LogSyncs::vote);
+        onLog(LogDurability::forceVote);
     }
 
     void probeDisk() {
-        force(LogSyncs::probe);
+        onLog(LogDurability::probe);
     }
 
     @Override
@@ -263,18 +170,18 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         events.logUnreadable();
     }
 
-    private void force(Forcing what) {
-        LogSyncs syncs = logSyncs;
-        if (syncs != null) {
+    private void onLog(LogStep step) {
+        LogDurability log = durability;
+        if (log != null) {
             guarded(LOG_LOST, () -> {
-                what.force(syncs);
+                step.run(log);
                 return true;
             });
         }
     }
 
-    private interface Forcing {
-        void force(LogSyncs syncs) throws IOException;
+    private interface LogStep {
+        void run(LogDurability log) throws IOException;
     }
 
     // ---- apply
@@ -311,24 +218,9 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
         return CompletableFuture.completedFuture(Message.EMPTY);
     }
 
-    /** @param pending the entry's batch if this member proposed it, which saves parsing the entry */
     private void apply(LogEntryProto entry, @Nullable PendingBatch pending) {
         guarded("cannot apply a log entry", () -> {
-            byte[] data = null;
-            LogBatch batch;
-            if (pending != null) {
-                batch = pending.batch();
-                pending.applying();
-            } else {
-                data = entry.getStateMachineLogEntry().getLogData().toByteArray();
-                batch = LogBatch.parseFrom(data);
-            }
-            List<CommandResult> results = keyspace().apply(new LogPosition(entry.getTerm(), entry.getIndex()), batch);
-            advanceApplied(entry.getTerm(), entry.getIndex());
-            bytesApplied.addAndGet(data == null ? batch.getSerializedSize() : data.length);
-            if (pending != null) {
-                pending.applied(results);
-            }
+            state.apply(entry, pending);
             return true;
         });
     }
@@ -336,36 +228,19 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
         guarded("cannot store the applied index", () -> {
-            keyspace().advance(new LogPosition(term, index));
-            advanceApplied(term, index);
+            state.skip(term, index);
             return true;
         });
     }
 
-    /**
-     * Advances the applied index. After a restart, Ratis replays entries that the state already holds, so the index is
-     * never lowered.
-     */
-    private void advanceApplied(long term, long index) {
-        delivered = index;
-        if (index > applied.getIndex()) {
-            AppliedMarkerFile marker = appliedMarker;
-            if (marker != null) {
-                marker.record(term, index);
-            }
-            applied = TermIndex.valueOf(term, index);
-            appliedIndex.advance(index, keyspace().revision());
-        }
-    }
-
     @Override
     public TermIndex getLastAppliedTermIndex() {
-        return applied;
+        return state.position();
     }
 
     /** The bytes of entries applied since startup, for the schedules of snapshots and flushes. */
     long bytesApplied() {
-        return bytesApplied.get();
+        return state.bytesApplied();
     }
 
     // ---- snapshots
@@ -387,7 +262,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
 
     @Override
     public FollowerLogNeeds logNeeds() {
-        return logNeeds;
+        return stateSnapshots.logNeeds();
     }
 
     /**
@@ -396,45 +271,7 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
      */
     @Override
     public long takeSnapshot() throws IOException {
-        return guarded("cannot take a snapshot", () -> {
-            TermIndex position = applied;
-            SnapshotStore.Snapshot newest = snapshots.latest();
-            if (newest != null && newest.position().getIndex() >= position.getIndex()) {
-                return cut(newest);
-            }
-            if (position.getIndex() < 0) {
-                return RaftLog.INVALID_LOG_INDEX;
-            }
-            long start = System.nanoTime();
-            Path directory = snapshots.newCheckpointDirectory(position);
-            keyspace().checkpoint(directory);
-            if (!snapshots.publish(directory, position, keyspace().revision())) {
-                LOG.info(
-                        "snapshot at index {} discarded: a snapshot from another member is being installed",
-                        position.getIndex());
-                return RaftLog.INVALID_LOG_INDEX;
-            }
-            LOG.info(
-                    "snapshot at index {} taken in {} ms",
-                    position.getIndex(),
-                    (System.nanoTime() - start) / 1_000_000);
-            return cut(snapshots.latest());
-        });
-    }
-
-    private void retainFromSnapshot() {
-        SnapshotStore.Snapshot newest = snapshots.latest();
-        LogRetention rules = retention;
-        if (newest != null && rules != null) {
-            rules.continueFrom(newest.position().getIndex());
-        }
-    }
-
-    private long cut(SnapshotStore.@Nullable Snapshot snapshot) throws IOException {
-        LogRetention rules = retention;
-        return snapshot == null || rules == null
-                ? RaftLog.INVALID_LOG_INDEX
-                : rules.purgeIndex(Math.min(snapshot.position().getIndex(), delivered), snapshot.bytes());
+        return guarded("cannot take a snapshot", stateSnapshots::take);
     }
 
     // ---- notifications from Ratis
@@ -469,14 +306,6 @@ final class StoreStateMachine extends BaseStateMachine implements PersistentStat
      */
     boolean isDismissed() {
         return dismissed;
-    }
-
-    private Keyspace keyspace() {
-        LiveDirectories.Live now = current;
-        if (now == null) {
-            throw new IllegalStateException("keyspace: not open");
-        }
-        return now.keyspace();
     }
 
     private interface Step<T> {

@@ -41,30 +41,30 @@ final class Supervisor {
 
     /** Runs the checks once. One thread calls this several times a second. */
     void check() {
-        if (reported || core.isClosed()) {
+        if (reported || core.closed.get()) {
             return;
         }
         String problem = problem();
         if (problem != null) {
             reported = true;
-            core.fatal(problem, logDamage());
+            core.events.fatal(problem, logDamage());
         }
     }
 
     /** Ratis closes the division when it cannot read an entry to apply it, and does not tell the state machine why. */
     private @Nullable DamageException logDamage() {
-        String damage = core.raft().division().getInfo().getLifeCycleState() == LifeCycle.State.CLOSED
-                        && !core.machine().isDismissed()
-                ? LogDamage.find(DataDirectory.logDirectory(core.options()))
+        String damage = core.raft.division().getInfo().getLifeCycleState() == LifeCycle.State.CLOSED
+                        && !core.machine.isDismissed()
+                ? LogDamage.find(DataDirectory.logDirectory(core.options))
                 : null;
         return damage == null ? null : new DamageException(damage);
     }
 
     private @Nullable String problem() {
-        RaftServer.Division division = core.raft().division();
+        RaftServer.Division division = core.raft.division();
         boolean removed = removed(division);
         LifeCycle.State state = division.getInfo().getLifeCycleState();
-        LifeCycle.State server = core.raft().server().getLifeCycleState();
+        LifeCycle.State server = core.raft.server().getLifeCycleState();
         if (dead(server)) {
             return "Ratis has stopped (server " + server + ", division " + state + "); the log has the reason";
         }
@@ -85,13 +85,13 @@ final class Supervisor {
      * moment after carrying it out.
      */
     private @Nullable String closed(boolean removed) {
-        FounderGuard guard = core.raft().recipientCheck().founderGuard();
-        if (guard.isClosed() && core.machine().isDismissed()) {
+        FounderGuard guard = core.raft.recipientCheck().founderGuard();
+        if (guard.isClosed() && core.machine.isDismissed()) {
             // The leader knows this node's predecessor under another id. EmptyStart restarts the node as a replacement.
             guard.noteClusterExists();
             return null;
         }
-        if (removed || core.machine().isDismissed()) {
+        if (removed || core.machine.isDismissed()) {
             return removedMessage();
         }
         if (closedAt == 0) {
@@ -99,15 +99,15 @@ final class Supervisor {
         }
         return System.nanoTime() - closedAt > ORDER_NANOS
                 ? "Ratis has closed the log of member \""
-                        + core.options().self().name()
+                        + core.options.self().name()
                         + "\"; see the preceding log lines for the reason. Start it again"
                 : null;
     }
 
     private String removedMessage() {
-        return "member \"" + core.options().self().name()
+        return "member \"" + core.options.self().name()
                 + "\" was removed from the cluster. To add it again, move its data directory "
-                + core.options().dataDirectory() + " aside, start it to join, and add it as a learner";
+                + core.options.dataDirectory() + " aside, start it to join, and add it as a learner";
     }
 
     private static boolean dead(LifeCycle.State state) {
@@ -130,6 +130,6 @@ final class Supervisor {
     }
 
     private boolean has(Collection<RaftPeer> peers) {
-        return peers.stream().anyMatch(peer -> peer.getId().equals(core.raft().self()));
+        return peers.stream().anyMatch(peer -> peer.getId().equals(core.raft.self()));
     }
 }

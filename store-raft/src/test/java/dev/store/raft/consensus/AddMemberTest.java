@@ -87,7 +87,7 @@ class AddMemberTest {
             change(cluster, "n1", MembershipChange.newBuilder().setPromote("n2").build());
             ReplicaCore core = cluster.replica("n1").core();
             LogAppender second =
-                    core.appenders().of(core.raft().division().getRaftConf()).get(0);
+                    core.appenders.of(core.raft.division().getRaftConf()).get(0);
 
             Cluster.await(
                     "n2 to count as caught up",

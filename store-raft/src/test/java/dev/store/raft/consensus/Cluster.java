@@ -131,7 +131,7 @@ public final class Cluster implements AutoCloseable {
             members.add(address("n" + i));
         }
         members.forEach(member -> start(member, members));
-        if (replica("n1").core().options().timings().electionMax().toSeconds() > 1) {
+        if (replica("n1").core().options.timings().electionMax().toSeconds() > 1) {
             electFirstLeader();
         }
         // A founder without a log entry has not joined yet, and could not stand in for a member that a test stops.
@@ -140,7 +140,7 @@ public final class Cluster implements AutoCloseable {
                 () -> nodes.values().stream()
                         .allMatch(node -> node.replica()
                                         .core()
-                                        .raft()
+                                        .raft
                                         .division()
                                         .getRaftLog()
                                         .getNextIndex()
@@ -150,19 +150,14 @@ public final class Cluster implements AutoCloseable {
         await(
                 "every member to apply it",
                 () -> nodes.values().stream()
-                        .allMatch(node -> node.replica()
-                                        .core()
-                                        .raft()
-                                        .division()
-                                        .getInfo()
-                                        .getLastAppliedIndex()
-                                >= 0));
+                        .allMatch(node ->
+                                node.replica().core().raft.division().getInfo().getLastAppliedIndex() >= 0));
     }
 
     /** With long election timeouts, a split vote would outlast the test. So one member's timer fires each second. */
     private void electFirstLeader() {
         List<RaftServer.Division> members = nodes.values().stream()
-                .map(node -> node.replica().core().raft().division())
+                .map(node -> node.replica().core().raft.division())
                 .toList();
         long start = System.nanoTime();
         AtomicLong fired = new AtomicLong();
@@ -247,8 +242,8 @@ public final class Cluster implements AutoCloseable {
     /** Stops all members, the leader last, without waiting for a leadership transfer. */
     void stopAll() {
         List<String> followersFirst = new ArrayList<>();
-        nodes.forEach(
-                (name, node) -> followersFirst.add(node.replica().core().leads() ? followersFirst.size() : 0, name));
+        nodes.forEach((name, node) ->
+                followersFirst.add(node.replica().core().leadership.leading() ? followersFirst.size() : 0, name));
         for (String name : followersFirst) {
             replica(name).handOver(Duration.ZERO);
             stop(name);

@@ -52,7 +52,7 @@ class CrashRecoveryTest {
             ReplicaCore core = cluster.replica("n1").core();
             Path state = directory.resolve("n1/db/live-1/state");
             Cluster.await("the flush", () -> state.toFile().length() > FlushSchedule.MIN_BYTES);
-            assertThat(core.snapshots().latest()).isNull();
+            assertThat(core.snapshots.latest()).isNull();
         }
     }
 
@@ -63,13 +63,12 @@ class CrashRecoveryTest {
             String leader = cluster.leader();
             assertThat(cluster.read(leader, "k")).isEqualTo("committed");
             ReplicaCore core = cluster.replica(leader).core();
-            Path log = DataDirectory.logDirectory(core.options());
-            LogPosition committed = core.holder().with(keyspace -> keyspace.applied());
+            Path log = DataDirectory.logDirectory(core.options);
+            LogPosition committed = core.holder.with(keyspace -> keyspace.applied());
             cluster.partition().starve(cluster.follower(), committed.index());
             var _ = cluster.replica(leader).propose(Cluster.put("k", "not committed"));
             Cluster.await(
-                    "the entry on disk",
-                    () -> core.raft().division().getRaftLog().getFlushIndex() > committed.index());
+                    "the entry on disk", () -> core.raft.division().getRaftLog().getFlushIndex() > committed.index());
             cluster.stop(cluster.follower());
             cluster.stop(leader);
 

@@ -112,7 +112,7 @@ class EmptyStartTest {
         Cluster.await("the request to restart", () -> !fatalErrors.isEmpty());
 
         assertThat(fatalErrors).singleElement().asString().contains("join as a replacement");
-        assertThat(cluster.replica("n3").core().applied().index()).isEqualTo(-1);
+        assertThat(cluster.replica("n3").core().applied.index()).isEqualTo(-1);
         cluster.stop("n3");
         cluster.start(cluster.address("n3"), cluster.all());
         awaitReady(cluster, "n3");
@@ -154,6 +154,6 @@ class EmptyStartTest {
     }
 
     private static String id(Cluster cluster, String name) {
-        return cluster.replica(name).core().raft().id();
+        return cluster.replica(name).core().raft.id();
     }
 }

@@ -35,7 +35,7 @@ class FeatureLevelNegotiatorTest {
             cluster.transferLeadership("n1", "n1");
             ReplicaCore leader = cluster.replica("n1").core();
             FeatureLevelNegotiator levels =
-                    new FeatureLevelNegotiator(leader.leadership(), leader.holder(), leader.raft(), NEXT);
+                    new FeatureLevelNegotiator(leader.leadership, leader.holder, leader.raft, NEXT);
             levels.start(background, Duration.ofMillis(20));
             Cluster.await("the members to be asked", () -> queries.get() > 20);
             assertThat(stamped(levels)).isEqualTo(FeatureLevel.NEWEST);

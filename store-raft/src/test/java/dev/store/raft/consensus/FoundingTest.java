@@ -70,7 +70,7 @@ class FoundingTest {
         running.forEach(cluster.partition()::starve);
         start("n1", "n2");
         Predicate<String> hasLog = name ->
-                cluster.replica(name).core().raft().division().getRaftLog().getFlushIndex() >= 0;
+                cluster.replica(name).core().raft.division().getRaftLog().getFlushIndex() >= 0;
         Cluster.await("the first entry", () -> running.stream().anyMatch(hasLog));
         String winner = running.stream().filter(hasLog).findFirst().orElseThrow();
         cluster.stopAll();
@@ -193,7 +193,7 @@ class FoundingTest {
         long committed = cluster.log("n1").getCommittedIndex();
         Cluster.await(
                 "the report of n2",
-                () -> cluster.replica("n1").core().raft().division().getCommitInfos().stream()
+                () -> cluster.replica("n1").core().raft.division().getCommitInfos().stream()
                         .allMatch(member -> member.getCommitIndex() >= committed));
         assertThat(problems("n2")).doesNotContain("lost entries");
         cluster.stop("n2");
@@ -208,7 +208,7 @@ class FoundingTest {
     /** Waits until each node has timed out as a follower, and checks that its pre-vote has failed. */
     private void assertThatNoElectionStarts(String... names) {
         for (String name : names) {
-            DivisionInfo info = cluster.replica(name).core().raft().division().getInfo();
+            DivisionInfo info = cluster.replica(name).core().raft.division().getInfo();
             for (int timeouts = 0; timeouts < 2; timeouts++) {
                 AtomicLong inRole = new AtomicLong();
                 Cluster.await("a change of role", () -> {
@@ -244,7 +244,7 @@ class FoundingTest {
         return cluster.start(cluster.address(name), List.of(cluster.address(name)))
                 .replica()
                 .core()
-                .raft()
+                .raft
                 .id();
     }
 

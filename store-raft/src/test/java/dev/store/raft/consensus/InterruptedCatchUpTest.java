@@ -38,9 +38,8 @@ class InterruptedCatchUpTest {
     void start(@TempDir Path directory) {
         cluster = Cluster.start(directory, 1);
         cluster.putWithRetries("n1", "k", "v");
-        leader = cluster.replica("n1").core().raft();
-        learner =
-                cluster.start(cluster.address("n2"), List.of()).replica().core().raft();
+        leader = cluster.replica("n1").core().raft;
+        learner = cluster.start(cluster.address("n2"), List.of()).replica().core().raft;
     }
 
     @AfterEach

@@ -187,7 +187,7 @@ class LostConnectionsTest {
 
     /** Changes the configuration without changing the members, and returns its log index. */
     private long raiseLeadersPriority() throws IOException {
-        RaftPort raft = cluster.replica(leader).core().raft();
+        RaftPort raft = cluster.replica(leader).core().raft;
         List<RaftPeer> members = raft.members().stream()
                 .map(member -> RaftPeer.newBuilder(member)
                         .setPriority(member.getId().equals(raft.self()) ? 100 : 0)
@@ -217,7 +217,7 @@ class LostConnectionsTest {
     }
 
     private RaftServer.Division division(String member) {
-        return cluster.replica(member).core().raft().division();
+        return cluster.replica(member).core().raft.division();
     }
 
     private RaftLog log(String member) {

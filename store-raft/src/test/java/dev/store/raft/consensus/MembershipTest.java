@@ -97,10 +97,10 @@ class MembershipTest {
         Directories.delete(directory.resolve(lost));
         cluster.start(cluster.address(lost), List.of());
 
-        String id = cluster.replica(lost).core().raft().self().toString();
+        String id = cluster.replica(lost).core().raft.self().toString();
         Cluster.await(lost + " to vote again", () -> {
             Quorum quorum =
-                    Quorum.of(cluster.replica(leader).core().raft().division().getRaftConf());
+                    Quorum.of(cluster.replica(leader).core().raft.division().getRaftConf());
             return quorum.voters().contains(id) && quorum.previous().isEmpty();
         });
     }

@@ -21,7 +21,7 @@ class PeerRoutesTest {
     void eachMemberCanBeRedialedWhetherItRespondsOrNot() {
         try (Cluster cluster = Cluster.start(directory, 3)) {
             cluster.stop("n2");
-            RaftPort raft = cluster.replica("n1").core().raft();
+            RaftPort raft = cluster.replica("n1").core().raft;
 
             for (String member : List.of("n2", "n3")) {
                 assertThatCode(() -> raft.routes().redial(RaftPeerId.valueOf(member)))

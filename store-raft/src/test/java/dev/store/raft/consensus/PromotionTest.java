@@ -32,11 +32,9 @@ class PromotionTest {
     void aLearnerWhoseElectionTimerFiresDuringItsPromotionDoesNotDeadlock(@TempDir Path directory) throws IOException {
         try (Cluster cluster = Cluster.start(directory, 1)) {
             cluster.putWithRetries("n1", "k", "v");
-            RaftPort leader = cluster.replica("n1").core().raft();
-            RaftPort learner = cluster.start(cluster.address("n2"), List.of())
-                    .replica()
-                    .core()
-                    .raft();
+            RaftPort leader = cluster.replica("n1").core().raft;
+            RaftPort learner =
+                    cluster.start(cluster.address("n2"), List.of()).replica().core().raft;
             PeerAddress address = cluster.address("n2");
             Cluster.get(cluster.replica("n1")
                     .changeMembership(MembershipChange.newBuilder()

@@ -76,8 +76,7 @@ class RatisPitfallsTest {
         try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
             String follower = cluster.follower();
-            RaftServer.Division division =
-                    cluster.replica(follower).core().raft().division();
+            RaftServer.Division division = cluster.replica(follower).core().raft.division();
             cluster.put(leader, "first", "v");
             Cluster.await(
                     "the first entry",
@@ -90,7 +89,7 @@ class RatisPitfallsTest {
                 }
                 long last = cluster.replica(leader)
                         .core()
-                        .raft()
+                        .raft
                         .division()
                         .getRaftLog()
                         .getFlushIndex();
@@ -455,7 +454,7 @@ class RatisPitfallsTest {
     /** The number of AppendEntries requests, including heartbeats, that a leader has started for a member. */
     private static long calls(Cluster cluster, String leader, String member) {
         ReplicaCore core = cluster.replica(leader).core();
-        LogAppender appender = core.appenders().of(RaftPeerId.valueOf(member));
+        LogAppender appender = core.appenders.of(RaftPeerId.valueOf(member));
         assertThat(appender).isNotNull();
         return appender.getCallId();
     }

@@ -167,7 +167,7 @@ class RatisReplicaTest {
             String first = cluster.leader();
             cluster.put(first, "k", "v");
 
-            cluster.replica(first).core().raft().close();
+            cluster.replica(first).core().raft.close();
 
             List<String> others = cluster.nodes.keySet().stream()
                     .filter(name -> !name.equals(first))
@@ -205,7 +205,7 @@ class RatisReplicaTest {
 
     private static int campaigns(Cluster cluster, List<String> members) {
         return members.stream()
-                .mapToInt(name -> cluster.replica(name).core().failureDetector().campaigns())
+                .mapToInt(name -> cluster.replica(name).core().failureDetector.campaigns())
                 .sum();
     }
 

@@ -127,7 +127,7 @@ class RelocationTest {
                 "the new addresses",
                 () -> cluster.nodes.values().stream().allMatch(node -> {
                     List<MemberAddress> members = node.replica().info().members();
-                    var peers = node.replica().core().raft().members();
+                    var peers = node.replica().core().raft.members();
                     return members.size() == cluster.nodes.size()
                             && members.stream()
                                     .allMatch(member -> member.clientEndpoint()

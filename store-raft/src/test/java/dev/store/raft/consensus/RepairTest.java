@@ -41,7 +41,7 @@ class RepairTest {
                     Cluster.SNAPSHOT_TIMEOUT,
                     () -> cluster.replica(replaced).info().ready());
             // After an unrelated election, the damaged member has sent nothing, and only its scrub finds the damage.
-            cluster.replica(leader).core().logUnreadable();
+            cluster.replica(leader).core().events.logUnreadable();
             Cluster.await(
                     "a request to restart",
                     () -> !cluster.node(leader).dependencies().fatal.isEmpty());
@@ -53,7 +53,7 @@ class RepairTest {
                     Cluster.SNAPSHOT_TIMEOUT,
                     () -> cluster.replica(leader).info().ready());
 
-            assertThat(cluster.replica(leader).core().raft().id()).isNotEqualTo(leader);
+            assertThat(cluster.replica(leader).core().raft.id()).isNotEqualTo(leader);
             assertThat(cluster.readLocal(leader, "a6")).isNotEmpty().isEqualTo(cluster.readLocal(replaced, "a6"));
             assertThat(directory.resolve(leader + "/damaged/REASON")).content().contains("checksum mismatch");
             assertThat(cluster.node(replaced).dependencies().fatal).isEmpty();
@@ -103,9 +103,9 @@ class RepairTest {
 
             for (String name : List.of("n1", "n2")) {
                 ReplicaCore core = cluster.replica(name).core();
-                Map<String, String> voters = RaftMetadata.voters(DataDirectory.logDirectory(core.options()));
+                Map<String, String> voters = RaftMetadata.voters(DataDirectory.logDirectory(core.options));
                 assertThat(voters).hasSize(3);
-                assertThat(new HealthyMajority(core.options(), core.raft().endpoints(), voters).exists())
+                assertThat(new HealthyMajority(core.options, core.raft.endpoints(), voters).exists())
                         .isFalse();
                 assertThat(problems(cluster, name)).contains("damaged files", "Keep the data directory");
                 assertThat(cluster.node(name).dependencies().fatal).isEmpty();
@@ -123,7 +123,7 @@ class RepairTest {
                     Harm.find(directory.resolve("n1/snapshots"), "CURRENT").get(0))) {
                 for (boolean damaged : List.of(true, false)) {
                     Harm.FLIP.to(file);
-                    cluster.replica("n1").core().logUnreadable();
+                    cluster.replica("n1").core().events.logUnreadable();
                     Cluster.await(
                             file + " damaged: " + damaged,
                             () -> problems(cluster, "n1").contains(file.toString()) == damaged);
@@ -140,7 +140,7 @@ class RepairTest {
             assertThat(cluster.read("n1", "b11")).isNotEmpty();
             long revision = cluster.replica("n1").info().revision();
             cluster.stopAll();
-            assertThat(cluster.restart("n1").replica().core().machine().takeSnapshot())
+            assertThat(cluster.restart("n1").replica().core().machine.takeSnapshot())
                     .isNegative();
             cluster.stop("n1");
 

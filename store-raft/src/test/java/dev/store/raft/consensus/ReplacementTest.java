@@ -96,12 +96,7 @@ class ReplacementTest {
             Cluster.get(leader.changeMembership(add(cluster.address("n2"))));
             Cluster.await(
                     "the learner role",
-                    () -> cluster.replica("n2")
-                            .core()
-                            .raft()
-                            .division()
-                            .getInfo()
-                            .isListener());
+                    () -> cluster.replica("n2").core().raft.division().getInfo().isListener());
             Cluster.get(leader.changeMembership(
                     MembershipChange.newBuilder().setPromote("n2").build()));
             Cluster.await(
@@ -141,7 +136,7 @@ class ReplacementTest {
     }
 
     private static void awaitVoter(Cluster cluster, String name) {
-        String id = cluster.replica(name).core().raft().id();
+        String id = cluster.replica(name).core().raft.id();
         Cluster.await(name + " to vote", () -> {
             Quorum quorum = quorum(cluster, name);
             return quorum.voters().contains(id) && quorum.previous().isEmpty();
@@ -159,7 +154,7 @@ class ReplacementTest {
     }
 
     private static Quorum quorum(Cluster cluster, String member) {
-        return Quorum.of(cluster.replica(member).core().raft().division().getRaftConf());
+        return Quorum.of(cluster.replica(member).core().raft.division().getRaftConf());
     }
 
     private static MembershipChange add(PeerAddress address) {

@@ -123,7 +123,7 @@ class ReplicationLinkTest {
     }
 
     private boolean linked() {
-        return cluster.replica(leader).core().appenders().allLinked();
+        return cluster.replica(leader).core().appenders.allLinked();
     }
 
     private int linksOpened() {

@@ -22,7 +22,7 @@ class ShutdownDeadlockTest {
     void theEvictionThreadIsStoppedWithoutHoldingTheLogLock() {
         try (Cluster cluster = Cluster.start(directory, 1)) {
             cluster.putWithRetries("n1", "k", "v");
-            RaftServer.Division division = cluster.replica("n1").core().raft().division();
+            RaftServer.Division division = cluster.replica("n1").core().raft.division();
             Thread evicts = Thread.getAllStackTraces().keySet().stream()
                     .filter(thread -> thread.getName().startsWith(division.getMemberId() + "-cacheEviction"))
                     .findAny()

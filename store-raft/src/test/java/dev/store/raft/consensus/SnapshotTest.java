@@ -93,7 +93,7 @@ class SnapshotTest {
 
     /** Ratis waits out this timeout after a transfer has failed, as every transfer does during a partition. Returns the undo. */
     private static Runnable shortenSnapshotTimeout(Cluster cluster, String leader, String follower) {
-        Object appender = cluster.replica(leader).core().appenders().of(RaftPeerId.valueOf(follower));
+        Object appender = cluster.replica(leader).core().appenders.of(RaftPeerId.valueOf(follower));
         assertThat(appender).isNotNull();
         String field = "installSnapshotStreamTimeout";
         Object usual = RatisInternals.read(appender, GrpcLogAppender.class, field);

@@ -62,12 +62,14 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
         int limit = request.getLimit() == 0 ? DEFAULT_LIMIT : request.getLimit();
         List<XdsClient> clients = registry.all().stream()
                 .filter(stream -> request.getNode().isEmpty()
-                        || stream.description().getNode().equals(request.getNode()))
+                        || stream.status().description().getNode().equals(request.getNode()))
                 .filter(stream -> !request.getWithMetrics()
-                        || !stream.description().getMetrics().isEmpty())
-                .sorted(Comparator.comparing(stream -> stream.description().getNode()))
-                .map(stream ->
-                        request.getWithMetrics() && !request.getRefused() ? stream.description() : stream.describe())
+                        || !stream.status().description().getMetrics().isEmpty())
+                .sorted(Comparator.comparing(
+                        stream -> stream.status().description().getNode()))
+                .map(stream -> request.getWithMetrics() && !request.getRefused()
+                        ? stream.status().description()
+                        : stream.status().describe())
                 .filter(client -> !request.getRefused() || hasNack(client))
                 .limit(limit + 1L)
                 .toList();
@@ -90,15 +92,16 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
     LocalDumpResponse dump(XdsDumpRequest request) {
         LocalDumpResponse.Builder page = LocalDumpResponse.newBuilder();
         registry.all().stream()
-                .filter(stream -> stream.description().getNode().equals(request.getNode()))
-                .min(Comparator.comparingLong(stream -> stream.description().getConnectedAtMs()))
+                .filter(stream -> stream.status().description().getNode().equals(request.getNode()))
+                .min(Comparator.comparingLong(
+                        stream -> stream.status().description().getConnectedAtMs()))
                 .ifPresent(stream -> fill(page, stream, request));
         return page.build();
     }
 
     private static void fill(LocalDumpResponse.Builder page, AdsStream<?, ?> stream, XdsDumpRequest request) {
         int[] bytes = {0};
-        stream.forEachSent((kind, name, versioned) -> {
+        stream.status().forEachSent((kind, name, versioned) -> {
             boolean wanted = request.getKind().isEmpty() || request.getKind().equals(kind.label());
             if (!wanted || !isAfter(kind, name, request)) {
                 return;
@@ -135,14 +138,14 @@ final class ClientList extends XdsPeerGrpc.XdsPeerImplBase {
         Map<String, String> examples = new TreeMap<>();
         Map<String, Integer> clients = new HashMap<>();
         for (AdsStream<?, ?> stream : registry.all()) {
-            for (Rejection rejection : stream.rejections()) {
+            for (Rejection rejection : stream.status().rejections()) {
                 String what = rejection.culprit().isEmpty()
                         ? "an update of " + rejection.kind().label()
                         : rejection.culprit();
                 String reason = rejection
                         .reason()
                         .substring(0, Math.min(rejection.reason().length(), SHOWN_REASON_CHARACTERS));
-                examples.putIfAbsent(what, stream.description().getNode() + ": " + reason);
+                examples.putIfAbsent(what, stream.status().description().getNode() + ": " + reason);
                 clients.merge(what, 1, Integer::sum);
             }
         }

@@ -89,9 +89,10 @@ public final class MemberRollout {
                 .collect(Collectors.toSet());
         RolloutTally tally = new RolloutTally();
         for (AdsStream<?, ?> stream : registry.all()) {
-            ClientProgress progress = stream.progress(services);
-            XdsClient client = stream.description();
-            if (!client.getGateway().isEmpty() && stream.gatewayObstacles().contains(GatewayObstacles.FOREIGN)) {
+            ClientProgress progress = stream.status().progress(services);
+            XdsClient client = stream.status().description();
+            if (!client.getGateway().isEmpty()
+                    && stream.status().gatewayObstacles().contains(GatewayObstacles.FOREIGN)) {
                 continue;
             }
             if (progress.settled()) {
@@ -105,7 +106,7 @@ public final class MemberRollout {
                 tally.add(withObstacles(describe(client, settled, rejections, allReasons ? null : services), stream));
             } else if (progress.concerned() || rejections.stream().anyMatch(rejection -> rejection.service() != null)) {
                 tally.add(describe(client, settled, rejections, allReasons ? null : services).toBuilder()
-                        .addAllNotes(stream.warnings(services))
+                        .addAllNotes(stream.status().warnings(services))
                         .build());
             }
         }
@@ -134,7 +135,8 @@ public final class MemberRollout {
 
     /** A proxy has not accepted its gateway while the member withholds a part of it. */
     private static XdsRolloutClient withObstacles(XdsRolloutClient client, AdsStream<?, ?> stream) {
-        List<String> obstacles = client.getState() == State.STATE_ACCEPTED ? stream.gatewayObstacles() : List.of();
+        List<String> obstacles =
+                client.getState() == State.STATE_ACCEPTED ? stream.status().gatewayObstacles() : List.of();
         return obstacles.isEmpty()
                 ? client
                 : client.toBuilder()

@@ -11,10 +11,8 @@ import dev.store.server.kernel.stream.RequestStream;
 import dev.store.server.kernel.stream.SlowConsumerDetector;
 import dev.store.server.mesh.xds.resource.ResourceKind;
 import dev.store.server.mesh.xds.resource.ResourceName;
-import dev.store.server.mesh.xds.resource.ResourceName.ServiceKey;
 import dev.store.server.mesh.xds.resource.VersionedResource;
 import dev.store.server.mesh.xds.sidecar.ProxyResources;
-import dev.store.server.mesh.xds.sidecar.Rejection;
 import dev.store.server.mesh.xds.v3.AggregatedDiscoveryServiceGrpc;
 import dev.store.server.mesh.xds.v3.Node;
 import io.grpc.MethodDescriptor;
@@ -29,8 +27,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -55,11 +51,9 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
     // Only touched by the pump.
     private final Map<ResourceKind, AckState> ackStates = new EnumMap<>(ResourceKind.class);
     private final UpdateOrder order = new UpdateOrder(ackStates);
+    private final ClientStatus status = new ClientStatus(ackStates, this::hasUnreadChanges);
     private @Nullable ClientResources resources;
     private @Nullable ProxySubscriptions proxy;
-    private volatile List<Rejection> rejections = List.of();
-
-    private volatile XdsClient description = XdsClient.getDefaultInstance();
     private CompletableFuture<Long> fresh = new CompletableFuture<>();
     private long nonces;
 
@@ -101,64 +95,13 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         wake();
     }
 
-    /** The description of the client. It is the same object until the client identifies itself. */
-    public final XdsClient description() {
-        return description;
+    /** What other threads may read about the client. */
+    public final ClientStatus status() {
+        return status;
     }
 
-    /** The client's rejections, as of the last run of the pump. */
-    public final List<Rejection> rejections() {
-        return rejections;
-    }
-
-    /** Describes the client, with its ACK state for each resource type. */
-    public final XdsClient describe() {
-        return describeFor(name -> true);
-    }
-
-    /** The parts of these services' policies that the client cannot apply. */
-    public final List<String> warnings(Set<ServiceKey> services) {
-        return describeFor(name -> services.contains(new ServiceKey(name.namespace(), name.service())))
-                .getWarningsList();
-    }
-
-    private XdsClient describeFor(Predicate<ResourceName> about) {
-        synchronized (ackStates) {
-            XdsClient.Builder client = description.toBuilder();
-            ackStates.values().forEach(ackState -> client.addKinds(ackState.describe(rejections)));
-            if (resources != null) {
-                resources.describe(client, ackStates.values(), about, name -> proxy != null && proxy.isObsolete(name));
-            }
-            return client.build();
-        }
-    }
-
-    /** The client's progress, and whether it depends on one of the given services. */
-    public final ClientProgress progress(Set<ServiceKey> services) {
-        synchronized (ackStates) {
-            boolean marked = allChanged || namespaceChanged || !changed.isEmpty() || !fresh.isDone();
-            return ClientProgress.of(ackStates.values(), proxy == null ? null : proxy.resources(), marked, services);
-        }
-    }
-
-    /** The reasons why the client cannot serve all of its gateway, other than its own rejections. */
-    public final List<String> gatewayObstacles() {
-        synchronized (ackStates) {
-            return resources == null ? List.of() : resources.gatewayObstacles();
-        }
-    }
-
-    /** Visits all resources that the client has, ordered by type and name. */
-    public final void forEachSent(Sent to) {
-        synchronized (ackStates) {
-            ackStates.forEach((kind, ackState) ->
-                    ackState.subscription().forEachSent((name, versioned) -> to.accept(kind, name, versioned)));
-        }
-    }
-
-    /** Receives a resource that a client has. */
-    public interface Sent {
-        void accept(ResourceKind kind, ResourceName name, VersionedResource versioned);
+    private boolean hasUnreadChanges() {
+        return allChanged || namespaceChanged || !changed.isEmpty() || !fresh.isDone();
     }
 
     @Override
@@ -166,16 +109,9 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         // Other threads read the client's state for the listing and dump commands.
         synchronized (ackStates) {
             runOnce();
-            rejections = ackStates.values().stream().flatMap(this::rejections).toList();
+            status.collectRejections();
         }
         finishIfDone();
-    }
-
-    private Stream<Rejection> rejections(AckState ackState) {
-        Stream<Rejection> policies = proxy != null && ackState.kind() == ResourceKind.ROUTES
-                ? proxy.resources().rejections()
-                : Stream.empty();
-        return Stream.concat(policies, ackState.rejections()).limit(Rejection.MAX_LISTED);
     }
 
     private void runOnce() {
@@ -228,12 +164,13 @@ public abstract class AdsStream<Q, A> extends RequestStream<Q, A> {
         resources = new ClientResources(node, caller, context, filter, seen > 0);
         ProxyResources ofProxy = resources.proxy();
         proxy = ofProxy == null ? null : new ProxySubscriptions(this, ofProxy, ackStates, context.registry());
-        description = resources
+        XdsClient description = resources
                 .identity(node)
                 .setMember(context.member())
                 .setDelta(this instanceof DeltaStream)
                 .setConnectedAtMs(context.clockMs().getAsLong())
                 .build();
+        status.identify(description, resources, proxy);
         context.registry().add(this);
         if (proxy != null) {
             proxy.followNamespaces();

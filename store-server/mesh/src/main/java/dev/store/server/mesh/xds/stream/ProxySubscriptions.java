@@ -209,7 +209,7 @@ final class ProxySubscriptions {
      * because it keeps serving, and because all proxies would otherwise fail their checks together.
      */
     private boolean updateReadiness(AckState clusters) {
-        if (stream.description().getMetrics().isEmpty() || !clusters.isWildcard()) {
+        if (stream.status().description().getMetrics().isEmpty() || !clusters.isWildcard()) {
             return false;
         }
         boolean wasReady = clusters.subscription().names().contains(MetricsListener.READY_CLUSTER);

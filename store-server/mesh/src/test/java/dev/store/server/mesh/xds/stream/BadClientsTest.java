@@ -72,7 +72,7 @@ class BadClientsTest {
         }
 
         assertThat(bad.responses).hasSize(100);
-        assertThat(stream.describe().getKinds(0).getRefusal()).hasSize(1_024);
+        assertThat(stream.status().describe().getKinds(0).getRefusal()).hasSize(1_024);
     }
 
     @Test
@@ -148,7 +148,8 @@ class BadClientsTest {
         stream.onNext(ScriptedClient.ack(first));
         stream.onNext(ScriptedClient.ack(first.toBuilder().setNonce("made up").build()));
 
-        assertThat(stream.describe().getKinds(0).getAcknowledgedRevision()).isZero();
+        assertThat(stream.status().describe().getKinds(0).getAcknowledgedRevision())
+                .isZero();
         plane.change("a", 3);
         assertThat(port(bad)).isEqualTo(3);
     }

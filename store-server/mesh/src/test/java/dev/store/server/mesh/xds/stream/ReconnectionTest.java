@@ -16,7 +16,7 @@ class ReconnectionTest {
 
     private static List<String> sent(AdsStream<?, ?> stream) {
         List<String> names = new ArrayList<>();
-        stream.forEachSent((kind, name, resource) -> names.add(name.written()));
+        stream.status().forEachSent((kind, name, resource) -> names.add(name.written()));
         return names;
     }
 
