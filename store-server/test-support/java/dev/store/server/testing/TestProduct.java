@@ -1,7 +1,7 @@
 package dev.store.server.testing;
 
 import com.google.common.io.Resources;
-import dev.store.raft.consensus.FatalHandler;
+import dev.store.raft.consensus.recovery.FatalHandler;
 import dev.store.server.kernel.grpc.NodeStatusReporter;
 import dev.store.server.kernel.module.Feature;
 import dev.store.server.kernel.module.Product;

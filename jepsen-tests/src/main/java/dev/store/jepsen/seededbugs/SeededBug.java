@@ -35,7 +35,7 @@ enum SeededBug {
             WorkloadKind.SET,
             FaultGroup.POWER,
             raft(
-                    "consensus/replication/RaftSettings",
+                    "consensus/ratis/replication/RaftSettings",
                     "Log.setUnsafeFlushEnabled(p, false);",
                     "Log.setUnsafeFlushEnabled(p, true);")),
     /** A follower acknowledges a re-sent entry that it has not synced, as Ratis 3.3.1 does without our guard. */
@@ -43,7 +43,7 @@ enum SeededBug {
             45,
             WorkloadKind.SET,
             FaultGroup.COMBINED,
-            raft("consensus/replication/AppenderGrpcFactory", "GuardedServer.of(raftServer)", "raftServer")),
+            raft("consensus/ratis/replication/AppenderGrpcFactory", "GuardedServer.of(raftServer)", "raftServer")),
     /** The applied index is persisted only occasionally, not atomically with the data (etcd 13766). */
     APPLIED_INDEX_APART(
             WorkloadKind.BANK,

@@ -1,8 +1,8 @@
 package dev.store.raft.consensus;
 
-import dev.store.raft.consensus.log.AppliedMarkerFile;
-import dev.store.raft.consensus.log.LogReplay;
 import dev.store.raft.consensus.proposal.PendingBatch;
+import dev.store.raft.consensus.ratis.log.AppliedMarkerFile;
+import dev.store.raft.consensus.ratis.log.LogReplay;
 import dev.store.raft.consensus.read.AppliedIndex;
 import dev.store.raft.consensus.snapshot.LiveDirectories;
 import dev.store.raft.keyspace.Keyspace;

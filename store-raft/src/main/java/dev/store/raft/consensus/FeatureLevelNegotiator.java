@@ -2,7 +2,7 @@ package dev.store.raft.consensus;
 
 import dev.store.raft.HeapScale;
 import dev.store.raft.consensus.leadership.Leadership;
-import dev.store.raft.consensus.replication.RaftPort;
+import dev.store.raft.consensus.ratis.replication.RaftPort;
 import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.v1.LogBatch;

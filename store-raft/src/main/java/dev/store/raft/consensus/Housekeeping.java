@@ -2,10 +2,10 @@ package dev.store.raft.consensus;
 
 import dev.store.raft.AlignedTimer;
 import dev.store.raft.SnapshotFile;
-import dev.store.raft.consensus.log.CommitIndexMarkerFile;
-import dev.store.raft.consensus.log.LogEndCheck;
-import dev.store.raft.consensus.log.LogMemory;
-import dev.store.raft.consensus.replication.PeerMonitor;
+import dev.store.raft.consensus.ratis.log.CommitIndexMarkerFile;
+import dev.store.raft.consensus.ratis.log.LogEndCheck;
+import dev.store.raft.consensus.ratis.log.LogMemory;
+import dev.store.raft.consensus.ratis.replication.PeerMonitor;
 import dev.store.raft.consensus.snapshot.IncomingSnapshotCleaner;
 import dev.store.raft.consensus.snapshot.SnapshotSchedule;
 import dev.store.raft.consensus.snapshot.SnapshotStore;

@@ -1,7 +1,7 @@
 package dev.store.raft.consensus;
 
-import dev.store.raft.consensus.log.LogSyncs;
-import dev.store.raft.consensus.log.UnappliedEntries;
+import dev.store.raft.consensus.ratis.log.LogSyncs;
+import dev.store.raft.consensus.ratis.log.UnappliedEntries;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.apache.ratis.server.RaftServer;

@@ -4,7 +4,7 @@ import dev.store.raft.consensus.health.HeartbeatTrouble;
 import dev.store.raft.consensus.leadership.LeaderFailureDetector;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.proposal.Proposer;
-import dev.store.raft.consensus.replication.CaughtUpMembers;
+import dev.store.raft.consensus.ratis.replication.CaughtUpMembers;
 import dev.store.raft.lease.LeaseKeeper;
 import dev.store.raft.v1.Command;
 import java.time.Duration;

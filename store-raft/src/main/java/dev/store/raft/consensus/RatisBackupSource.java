@@ -5,7 +5,7 @@ import dev.store.raft.BackupSource;
 import dev.store.raft.FoundingId;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
-import dev.store.raft.consensus.log.LogFiles;
+import dev.store.raft.consensus.ratis.log.LogFiles;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.consensus.snapshot.StateFormat;
 import dev.store.raft.keyspace.Keyspace;

@@ -2,7 +2,8 @@ package dev.store.raft.consensus;
 
 import dev.store.raft.MemberClients;
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.membership.EmptyStart;
+import dev.store.raft.consensus.founding.EmptyStart;
+import dev.store.raft.consensus.recovery.DamageHandler;
 import dev.store.raft.consensus.snapshot.StateFormat;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.Keyspace;

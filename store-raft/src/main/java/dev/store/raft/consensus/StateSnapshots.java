@@ -1,10 +1,10 @@
 package dev.store.raft.consensus;
 
-import dev.store.raft.consensus.log.FollowerLogNeeds;
-import dev.store.raft.consensus.log.LogEndCheck;
-import dev.store.raft.consensus.log.LogFiles;
-import dev.store.raft.consensus.log.LogRetention;
-import dev.store.raft.consensus.replication.RaftSettings;
+import dev.store.raft.consensus.ratis.log.FollowerLogNeeds;
+import dev.store.raft.consensus.ratis.log.LogEndCheck;
+import dev.store.raft.consensus.ratis.log.LogFiles;
+import dev.store.raft.consensus.ratis.log.LogRetention;
+import dev.store.raft.consensus.ratis.replication.RaftSettings;
 import dev.store.raft.consensus.snapshot.LiveDirectories;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.keyspace.LogPosition;

@@ -1,9 +1,9 @@
 package dev.store.raft.consensus;
 
-import dev.store.raft.consensus.log.FollowerLogNeeds;
 import dev.store.raft.consensus.proposal.PendingBatch;
+import dev.store.raft.consensus.ratis.log.FollowerLogNeeds;
+import dev.store.raft.consensus.ratis.replication.PersistentState;
 import dev.store.raft.consensus.read.AppliedIndex;
-import dev.store.raft.consensus.replication.PersistentState;
 import dev.store.raft.consensus.snapshot.LiveDirectories;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package dev.store.raft.consensus;
 
 import dev.store.raft.consensus.datadir.DataDirectory;
-import dev.store.raft.consensus.log.LogDamage;
-import dev.store.raft.consensus.transport.FounderGuard;
+import dev.store.raft.consensus.founding.FounderGuard;
+import dev.store.raft.consensus.ratis.log.LogDamage;
 import dev.store.raft.storage.DamageException;
 import java.util.Collection;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;

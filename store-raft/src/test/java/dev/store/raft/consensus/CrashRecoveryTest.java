@@ -3,7 +3,7 @@ package dev.store.raft.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.raft.consensus.datadir.DataDirectory;
-import dev.store.raft.consensus.log.AppliedMarkerFile;
+import dev.store.raft.consensus.ratis.log.AppliedMarkerFile;
 import dev.store.raft.keyspace.LogPosition;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package dev.store.raft.consensus;
 
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-import dev.store.raft.consensus.replication.RaftPort;
+import dev.store.raft.consensus.ratis.replication.RaftPort;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.ratis.protocol.RaftPeerId;

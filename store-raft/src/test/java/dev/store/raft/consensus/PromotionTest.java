@@ -3,8 +3,8 @@ package dev.store.raft.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.raft.PeerAddress;
-import dev.store.raft.consensus.internals.RatisInternals;
-import dev.store.raft.consensus.replication.RaftPort;
+import dev.store.raft.consensus.ratis.RatisInternals;
+import dev.store.raft.consensus.ratis.replication.RaftPort;
 import dev.store.raft.v1.AddLearnerChange;
 import dev.store.raft.v1.MembershipChange;
 import java.io.IOException;

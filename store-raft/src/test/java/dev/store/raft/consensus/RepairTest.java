@@ -2,12 +2,12 @@ package dev.store.raft.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 import dev.store.raft.PeerAddress;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
-import dev.store.raft.consensus.log.RaftMetadata;
+import dev.store.raft.consensus.ratis.log.RaftMetadata;
+import dev.store.raft.consensus.recovery.HealthyMajority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

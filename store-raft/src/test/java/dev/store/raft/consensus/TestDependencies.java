@@ -1,6 +1,7 @@
 package dev.store.raft.consensus;
 
 import dev.store.raft.MemberClients;
+import dev.store.raft.consensus.recovery.DamageHandler;
 import dev.store.raft.consensus.snapshot.RocksFormat;
 import dev.store.raft.consensus.snapshot.StateFormat;
 import dev.store.raft.keyspace.AppliedListener;

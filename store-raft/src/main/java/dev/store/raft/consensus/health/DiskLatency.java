@@ -2,8 +2,8 @@ package dev.store.raft.consensus.health;
 
 import dev.store.raft.NamedThreads;
 import dev.store.raft.ReplicaHealth;
-import dev.store.raft.consensus.log.DiskTimer;
-import dev.store.raft.consensus.transport.NoRatisMetrics;
+import dev.store.raft.consensus.ratis.log.DiskTimer;
+import dev.store.raft.consensus.ratis.transport.NoRatisMetrics;
 import dev.store.raft.v1.HealthReport;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;

@@ -4,7 +4,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.MemberTerm;
 import dev.store.raft.consensus.datadir.RaftIds;
-import dev.store.raft.consensus.transport.KnownEndpoints;
+import dev.store.raft.consensus.ratis.transport.KnownEndpoints;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -3,7 +3,7 @@ package dev.store.raft.consensus.membership;
 import dev.store.api.error.GrpcErrors;
 import dev.store.raft.MemberTerm;
 import dev.store.raft.consensus.datadir.RaftIds;
-import dev.store.raft.consensus.replication.RaftPort;
+import dev.store.raft.consensus.ratis.replication.RaftPort;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

@@ -3,7 +3,7 @@ package dev.store.raft.consensus.membership;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
-import dev.store.raft.consensus.transport.Endpoints;
+import dev.store.raft.consensus.ratis.transport.Endpoints;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package dev.store.raft.consensus.membership;
 
-import dev.store.raft.consensus.internals.RatisInternals;
+import dev.store.raft.consensus.ratis.RatisInternals;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftConfiguration;

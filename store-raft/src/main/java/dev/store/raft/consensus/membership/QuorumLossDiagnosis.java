@@ -7,7 +7,7 @@ import dev.store.raft.MemberClients;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.datadir.RaftIds;
-import dev.store.raft.consensus.replication.RaftPort;
+import dev.store.raft.consensus.ratis.replication.RaftPort;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

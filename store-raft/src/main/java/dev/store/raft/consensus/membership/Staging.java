@@ -1,9 +1,9 @@
 package dev.store.raft.consensus.membership;
 
-import dev.store.raft.consensus.internals.RatisInternals;
-import dev.store.raft.consensus.replication.Appenders;
-import dev.store.raft.consensus.replication.CaughtUpMembers;
-import dev.store.raft.consensus.replication.RaftPort;
+import dev.store.raft.consensus.ratis.RatisInternals;
+import dev.store.raft.consensus.ratis.replication.Appenders;
+import dev.store.raft.consensus.ratis.replication.CaughtUpMembers;
+import dev.store.raft.consensus.ratis.replication.RaftPort;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package dev.store.raft.consensus.snapshot;
 
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.log.LogMemory;
+import dev.store.raft.consensus.ratis.log.LogMemory;
 import java.io.IOException;
 import java.time.Duration;
 import org.slf4j.Logger;

@@ -2,8 +2,8 @@ package dev.store.raft.consensus.proposal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.raft.consensus.log.FollowerLogNeeds;
-import dev.store.raft.consensus.log.LogMemory;
+import dev.store.raft.consensus.ratis.log.FollowerLogNeeds;
+import dev.store.raft.consensus.ratis.log.LogMemory;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package dev.store.raft.consensus.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.log.LogMemory;
+import dev.store.raft.consensus.ratis.log.LogMemory;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package dev.store.server.backup;
 
 import dev.store.raft.BackupSource;
-import dev.store.raft.consensus.CrashLoopGuard;
+import dev.store.raft.consensus.recovery.CrashLoopGuard;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.LogPosition;
 import dev.store.raft.v1.BackupChanges;

@@ -2,8 +2,8 @@ package dev.store.server.node;
 
 import dev.store.raft.NamedThreads;
 import dev.store.raft.ReplicaInfo;
-import dev.store.raft.consensus.FatalHandler;
 import dev.store.raft.consensus.datadir.DamagedFiles;
+import dev.store.raft.consensus.recovery.FatalHandler;
 import dev.store.server.kernel.module.ServerModule;
 import dev.store.server.kernel.node.DataDirectoryCheck;
 import dev.store.server.kernel.node.ExitCode;

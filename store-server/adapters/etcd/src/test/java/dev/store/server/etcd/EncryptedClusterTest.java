@@ -175,7 +175,7 @@ class EncryptedClusterTest {
 
     @Test
     void theLeaderReplicatesOverEncryptedLinks() throws Exception {
-        Logger senders = (Logger) LoggerFactory.getLogger("dev.store.raft.consensus.replication.LinkSender");
+        Logger senders = (Logger) LoggerFactory.getLogger("dev.store.raft.consensus.ratis.replication.LinkSender");
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         senders.addAppender(log);

@@ -4,7 +4,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Replica;
 import dev.store.raft.access.AccessTable;
-import dev.store.raft.consensus.FatalHandler;
+import dev.store.raft.consensus.recovery.FatalHandler;
 import dev.store.server.kernel.auth.NetworkExposure;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;

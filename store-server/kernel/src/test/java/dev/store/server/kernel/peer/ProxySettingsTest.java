@@ -2,7 +2,7 @@ package dev.store.server.kernel.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.raft.consensus.transport.PortProbe;
+import dev.store.raft.consensus.ratis.transport.PortProbe;
 import dev.store.server.kernel.settings.PeerSettings;
 import dev.store.server.testing.EventLoops;
 import java.io.IOException;

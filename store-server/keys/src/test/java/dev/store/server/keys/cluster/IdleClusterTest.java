@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
 import dev.store.api.locks.HeldLock;
-import dev.store.raft.consensus.internals.RatisInternals;
-import dev.store.raft.consensus.replication.RaftPort;
+import dev.store.raft.consensus.ratis.RatisInternals;
+import dev.store.raft.consensus.ratis.replication.RaftPort;
 import dev.store.server.testing.TestCluster;
 import dev.store.server.testing.TestCluster.Node;
 import java.io.IOException;

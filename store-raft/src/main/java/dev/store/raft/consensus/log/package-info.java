@@ -1,8 +1,0 @@
-/**
- * Maintenance of the Raft log on disk: repair after a power loss, detection of corruption and lost entries, and
- * retention.
- */
-@NullMarked
-package dev.store.raft.consensus.log;
-
-import org.jspecify.annotations.NullMarked;
