@@ -8,22 +8,10 @@
     <disallow pkg="io.grpc"/>
     <disallow pkg="org.apache.ratis"/>
     <subpackage name="consensus" strategyOnMismatch="allowed">
-      <!-- The only code that uses Ratis. No subpackage imports one that is listed above it. -->
+      <!-- The only code that uses Ratis. -->
       <allow pkg="org.apache.ratis"/>
-      <subpackage name="replication" strategyOnMismatch="allowed">
-        <disallow pkg="dev.store.raft.consensus.health"/>
-        <disallow pkg="dev.store.raft.consensus.membership"/>
-      </subpackage>
-      <subpackage name="(snapshot|proposal|read|transport)" regex="true" strategyOnMismatch="allowed">
-        <disallow pkg="dev\.store\.raft\.consensus\.(health|membership|replication)" regex="true"/>
-      </subpackage>
-      <subpackage name="(leadership|log)" regex="true" strategyOnMismatch="allowed">
-        <disallow regex="true"
-            pkg="dev\.store\.raft\.consensus\.(health|membership|replication|snapshot|proposal|read|transport)"/>
-      </subpackage>
-      <subpackage name="(datadir|internals)" regex="true" strategyOnMismatch="allowed">
-        <disallow regex="true"
-            pkg="dev\.store\.raft\.consensus\.(health|membership|replication|snapshot|proposal|read|transport|leadership|log)"/>
+      <subpackage name="(ratis|founding)" regex="true" strategyOnMismatch="allowed">
+        <disallow pkg="dev\.store\.raft\.consensus\.(recovery|health|membership)" regex="true"/>
       </subpackage>
     </subpackage>
     <subpackage name="keyspace" strategyOnMismatch="allowed">

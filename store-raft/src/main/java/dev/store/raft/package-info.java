@@ -14,17 +14,16 @@
  *   <li>{@code storage}: the only code that uses RocksDB
  *   <li>{@code watch}, {@code lease}: the watch hub; the leader's lease timers
  *   <li>{@code consensus}: the only code that uses Ratis: the replica and its state machine
- *   <li>{@code consensus.health}: compares the members' progress (ADR 0036), and replaces an unfit leader
- *   <li>{@code consensus.membership}, {@code consensus.replication}: membership changes; log replication to followers
- *   <li>{@code consensus.proposal}, {@code consensus.read}: batching of commands; linearizable reads
- *   <li>{@code consensus.snapshot}, {@code consensus.transport}: snapshots, their verification, offline rescue and
- *       restore; connections between members, and their founding ids (ADR 0035)
- *   <li>{@code consensus.leadership}, {@code consensus.log}: failure detection and calls to the leader; repair and
- *       retention of the log
- *   <li>{@code consensus.datadir}, {@code consensus.internals}: the data directory; reflective access to Ratis
+ *   <li>{@code consensus.proposal}, {@code consensus.read}: the batching of commands; linearizable reads
+ *   <li>{@code consensus.leadership}, {@code consensus.health}: failure detection and calls to the leader; the
+ *       comparison of the members' progress, which replaces an unfit leader (ADR 0036)
+ *   <li>{@code consensus.founding}, {@code consensus.membership}: who may found a cluster, and who shares its history
+ *       (ADR 0035); membership changes
+ *   <li>{@code consensus.datadir}, {@code consensus.snapshot}: the data directory; snapshots, rescue and restore
+ *   <li>{@code consensus.recovery}: the scrub, and the repair of a damaged member
+ *   <li>{@code consensus.ratis}, {@code consensus.ratis.log}, {@code consensus.ratis.transport},
+ *       {@code consensus.ratis.replication}: Ratis itself, with the workarounds for its log, its connections and its appenders
  * </ul>
- *
- * <p>A subpackage of {@code consensus} imports only from the items below its own, or from its own item.
  */
 @Internal
 @NullMarked

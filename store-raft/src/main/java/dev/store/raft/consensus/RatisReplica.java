@@ -388,7 +388,7 @@ public final class RatisReplica implements Replica {
     }
 
     /** The replica's internal components. */
-    ReplicaCore core() {
+    public ReplicaCore core() {
         return core;
     }
 }

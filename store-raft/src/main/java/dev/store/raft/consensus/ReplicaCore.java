@@ -5,13 +5,13 @@ import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.DiskSpace;
 import dev.store.raft.consensus.founding.EmptyStart;
-import dev.store.raft.consensus.founding.FounderRules;
 import dev.store.raft.consensus.founding.OwnFounding;
 import dev.store.raft.consensus.health.ProgressMonitor;
 import dev.store.raft.consensus.leadership.LeaderFailureDetector;
 import dev.store.raft.consensus.leadership.LeaderRouter;
 import dev.store.raft.consensus.leadership.Leadership;
 import dev.store.raft.consensus.leadership.Quorum;
+import dev.store.raft.consensus.membership.FounderResponse;
 import dev.store.raft.consensus.membership.Membership;
 import dev.store.raft.consensus.membership.MembershipUpkeep;
 import dev.store.raft.consensus.membership.VoterProbe;
@@ -26,6 +26,7 @@ import dev.store.raft.consensus.read.AppliedIndex;
 import dev.store.raft.consensus.read.LinearizableReads;
 import dev.store.raft.consensus.read.ReadIndex;
 import dev.store.raft.consensus.recovery.DamageMonitor;
+import dev.store.raft.consensus.recovery.RunningMember;
 import dev.store.raft.consensus.snapshot.LiveDirectories;
 import dev.store.raft.consensus.snapshot.RestoredCluster;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
@@ -95,11 +96,11 @@ final class ReplicaCore {
         this.applied = new AppliedIndex(timer, replies);
         this.snapshots =
                 new SnapshotStore(options.dataDirectory(), dependencies.repair().format(), dependencies.fatal()::found);
-        this.damage = new DamageMonitor(this, dependencies.fatal());
         this.disk = new DiskSpace(options.dataDirectory());
         StartChecks.openFiles(options, snapshots);
         EmptyStart emptyStart = dependencies.emptyStart(options);
-        OwnFounding founding = emptyStart.beforeRatis(snapshots.latest());
+        SnapshotStore.Snapshot latest = snapshots.latest();
+        OwnFounding founding = emptyStart.beforeRatis(latest == null ? null : latest.position());
 
         this.machine = new StoreStateMachine(snapshots, newLiveDirectories(), holder, applied, events);
         this.raft = new RaftPort(options, appenders, machine, dependencies.members(), founding);
@@ -124,6 +125,7 @@ final class ReplicaCore {
         this.status = newStatus();
         this.upkeep = new MembershipUpkeep(options, raft, membership, leadership, emptyStart);
         this.local = newLocalMember(voters);
+        this.damage = newDamageMonitor();
         this.leader = new LeaderRouter(raft::division, leadership, local, raft.endpoints(), timer);
         this.linearizableReads = new LinearizableReads(
                 () -> progress.admit(true, () -> leader.callOnce(member -> member.readIndex(voters.ownTerm()))),
@@ -135,6 +137,20 @@ final class ReplicaCore {
         this.failureDetector = new LeaderFailureDetector(
                 observer, observer::refusesConnections, options.timings().electionMin());
         this.periodicWork = newPeriodicWork();
+    }
+
+    private DamageMonitor newDamageMonitor() throws IOException {
+        return new DamageMonitor(
+                new RunningMember(
+                        options,
+                        raft,
+                        snapshots,
+                        disk,
+                        leadership,
+                        () -> status.info().ready(),
+                        local::transferLeadership,
+                        closed::get),
+                dependencies.fatal());
     }
 
     private PeriodicWork newPeriodicWork() {
@@ -191,7 +207,7 @@ final class ReplicaCore {
                 ids -> holder.with(state -> restored.renewable(state, ids)),
                 membership,
                 voters,
-                () -> FounderRules.response(voters, raft, appenders),
+                () -> FounderResponse.of(voters, raft, appenders),
                 this::statusResponse,
                 options.maxFeatureLevel()));
     }

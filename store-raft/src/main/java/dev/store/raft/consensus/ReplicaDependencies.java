@@ -4,6 +4,7 @@ import dev.store.raft.MemberClients;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.consensus.founding.EmptyStart;
 import dev.store.raft.consensus.recovery.DamageHandler;
+import dev.store.raft.consensus.recovery.StartRepair;
 import dev.store.raft.consensus.snapshot.StateFormat;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.Keyspace;
@@ -11,8 +12,6 @@ import dev.store.raft.lease.LeaseKeeper;
 import dev.store.raft.lease.LeaseObserver;
 import dev.store.raft.watch.WatchHub;
 import dev.store.raft.watch.WatchSource;
-import java.io.Closeable;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
@@ -52,13 +51,7 @@ public record ReplicaDependencies(
      * @param format reads the files that {@link KeyspaceOpener} opens
      * @param callbacks lets the other members authenticate this one before it has started
      */
-    public record Repair(StateFormat format, Callbacks callbacks) {}
-
-    /** Serves the callbacks of other members until the result is closed. */
-    @FunctionalInterface
-    public interface Callbacks {
-        Closeable open() throws IOException;
-    }
+    public record Repair(StateFormat format, StartRepair.Callbacks callbacks) {}
 
     /** Opens the replicated state. */
     @FunctionalInterface

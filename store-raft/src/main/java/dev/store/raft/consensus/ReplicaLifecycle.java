@@ -20,7 +20,8 @@ final class ReplicaLifecycle {
     static ReplicaCore start(ReplicaOptions options, ReplicaDependencies dependencies) {
         DataDirectory dataDirectory = DataDirectory.open(options, dependencies.clock());
         ReplicaCore core = null;
-        StartRepair repair = new StartRepair(options, dependencies);
+        StartRepair repair = new StartRepair(
+                options, dependencies.members(), dependencies.repair().callbacks());
         try {
             StartChecks.requireFreePort(options.location().raftListen());
             // Only a majority of the same history may justify a repair.

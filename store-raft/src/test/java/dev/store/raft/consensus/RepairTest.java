@@ -2,6 +2,7 @@ package dev.store.raft.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.store.raft.PeerAddress;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.consensus.datadir.DataDirectory;

@@ -14,7 +14,7 @@ import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.ratis.RatisInternals;
 import dev.store.raft.consensus.ratis.log.CommitIndexMarkerFile;
-import dev.store.raft.consensus.recovery.SnapshotRestore;
+import dev.store.raft.consensus.snapshot.SnapshotRestore;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.AddLearnerChange;

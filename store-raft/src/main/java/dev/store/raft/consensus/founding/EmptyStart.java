@@ -11,9 +11,7 @@ import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.datadir.FoundingFile;
 import dev.store.raft.consensus.datadir.RaftIds;
-import dev.store.raft.consensus.founding.FounderRules.Verdict;
-import dev.store.raft.consensus.ratis.replication.RaftPort;
-import dev.store.raft.consensus.snapshot.SnapshotStore;
+import dev.store.raft.consensus.founding.FoundingDecision.Verdict;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -30,8 +28,10 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -88,8 +88,8 @@ public final class EmptyStart {
     }
 
     /** Reads the founding id, and asks the others if the data directory is empty. Must run before the node's id is read. */
-    public OwnFounding beforeRatis(SnapshotStore.@Nullable Snapshot snapshot) throws IOException {
-        OwnFounding founding = OwnFounding.open(options, snapshot == null ? null : snapshot.position());
+    public OwnFounding beforeRatis(@Nullable TermIndex snapshot) throws IOException {
+        OwnFounding founding = OwnFounding.open(options, snapshot);
         members.checkFounding(founding);
         if (options.initialMembers().isEmpty()
                 || snapshot != null
@@ -127,13 +127,15 @@ public final class EmptyStart {
 
     /** The only founder needs no vote, so it must decide before Ratis starts. */
     private Verdict decideAlone() {
-        if (FoundingFile.exists(options.dataDirectory())) {
-            return Verdict.REPLACEMENT;
+        Verdict unasked = decide(FoundingDecision.Round.NONE).verdict();
+        if (unasked == Verdict.REPLACEMENT) {
+            return unasked;
         }
-        if (veto.isPresent()) {
-            throw new ReplicaException("data directory " + options.dataDirectory() + ": empty, and " + veto.get()
-                    + ". Check that node.data is correct and mounted, restore a backup, or set cluster.join: true to join a"
-                    + " running cluster");
+        if (unasked == Verdict.REFUSED) {
+            throw new ReplicaException(
+                    "data directory " + options.dataDirectory() + ": empty, and " + veto.orElseThrow()
+                            + ". Check that node.data is correct and mounted, restore a backup, or set cluster.join: true to join a"
+                            + " running cluster");
         }
         long startedAtNanos = System.nanoTime();
         while (queryMembers() == Verdict.NO_CLUSTER_SEEN) {
@@ -150,36 +152,23 @@ public final class EmptyStart {
     }
 
     /** Why this node waits instead of founding a cluster, for its status. */
-    List<String> problems() {
+    public List<String> problems() {
         String reason = obstacle;
         return reason.isEmpty() ? List.of() : List.of(reason);
     }
 
-    private boolean neverFounds() {
-        return veto.isPresent() || FoundingFile.exists(options.dataDirectory());
-    }
-
-    private void updateObstacle(List<String> unresponsive) {
-        String reason = "";
-        if (neverFounds()) {
-            reason = "this node has no data and waits for the existing cluster. It founds no new one, because "
-                    + (FoundingFile.exists(options.dataDirectory())
-                            ? "its data directory has belonged to a cluster"
-                            : veto.orElseThrow());
-        } else if (options.founding().mode() == FoundingPolicy.Mode.ALL && !unresponsive.isEmpty()) {
-            reason = "this node has no data, and founds no cluster until these nodes respond that they have none either"
-                    + " (cluster.founding is all): " + String.join(", ", unresponsive)
-                    + ". If the cluster exists, check that node.data is mounted. For a first start without them, set"
-                    + " cluster.founding: majority";
-        }
-        if (!reason.isEmpty() && !reason.equals(obstacle)) {
-            LOG.warn("{}", reason);
-        }
-        obstacle = reason;
+    private FoundingDecision decide(FoundingDecision.Round round) {
+        return new FoundingDecision(
+                options.self().name(),
+                options.initialMembers().size(),
+                FoundingFile.exists(options.dataDirectory()),
+                veto,
+                options.founding().mode() == FoundingPolicy.Mode.ALL,
+                round);
     }
 
     /** Blocks Raft traffic if nothing is decided yet. Must run before the Raft port opens. */
-    void guard(FounderGuard founderGuard) {
+    public void guard(FounderGuard founderGuard) {
         founderGuard.allowFounding(obstacle.isEmpty());
         if (isUndecided()) {
             founderGuard.close();
@@ -191,13 +180,12 @@ public final class EmptyStart {
         }
     }
 
-    boolean isUndecided() {
+    public boolean isUndecided() {
         return verdict == Verdict.NO_CLUSTER_SEEN || verdict == Verdict.INCONCLUSIVE;
     }
 
     /** Asks again. Called periodically while {@link #isUndecided}; may block. */
-    void poll(RaftPort raft) {
-        FounderGuard founderGuard = raft.recipientCheck().founderGuard();
+    public void poll(FounderGuard founderGuard, BooleanSupplier hasLog) {
         // A voter of the first election does not time out: without its id, the winner may never get a majority again.
         if (!founderGuard.clusterExists() || founderGuard.sawFirstElection()) {
             noClusterSeenAtNanos = System.nanoTime();
@@ -209,9 +197,8 @@ public final class EmptyStart {
                     obstacle.isEmpty() && found != Verdict.REPLACEMENT && found != Verdict.INCONCLUSIVE);
         }
         // While Raft traffic is blocked, a node has a log only if it won the first election.
-        boolean hasLog = raft.division().getInfo().isAlive()
-                && raft.division().getRaftLog().getNextIndex() > 0;
-        if (found == Verdict.FOUNDER || !founderGuard.isClosed() || hasLog) {
+
+        if (found == Verdict.FOUNDER || !founderGuard.isClosed() || hasLog.getAsBoolean()) {
             founderGuard.open();
             obstacle = "";
             verdict = Verdict.FOUNDER;
@@ -265,11 +252,13 @@ public final class EmptyStart {
             }
         }
         queriedAtNanos = System.nanoTime();
-        updateObstacle(unresponsive);
-        return enforcesAccess
-                ? Verdict.REPLACEMENT
-                : FounderRules.evaluate(
-                        options.self().name(), options.initialMembers().size(), responses);
+        FoundingDecision decision = decide(new FoundingDecision.Round(responses, unresponsive, enforcesAccess));
+        String reason = decision.obstacle();
+        if (!reason.isEmpty() && !reason.equals(obstacle)) {
+            LOG.warn("{}", reason);
+        }
+        obstacle = reason;
+        return decision.verdict();
     }
 
     private CompletableFuture<FollowerStatus> call(String endpoint) {

@@ -76,7 +76,7 @@ public final class FoundingStamps implements ClientInterceptor {
     }
 
     /** Called for each channel that Ratis creates, on the creating thread. */
-    static void configure(ManagedChannelBuilder<?> channel) {
+    public static void configure(ManagedChannelBuilder<?> channel) {
         FoundingStamps stamps = DIALING.get();
         if (stamps != null) {
             channel.intercept(stamps);
@@ -111,7 +111,7 @@ public final class FoundingStamps implements ClientInterceptor {
 
     /** Returns a request with this member's id. */
     @SuppressWarnings("unchecked")
-    <Q> Q stamp(Q message) {
+    public <Q> Q stamp(Q message) {
         return (Q)
                 switch (message) {
                     case AppendEntriesRequestProto append ->

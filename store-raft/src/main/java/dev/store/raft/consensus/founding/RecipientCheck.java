@@ -104,7 +104,7 @@ public final class RecipientCheck implements ServerInterceptor {
 
     /** Returns why a message must be refused; null if it may be handled. */
     @Nullable
-    String refusal(Object message) {
+    public String refusal(Object message) {
         RaftRpcRequestProto request = request(message);
         if (request == null) {
             return null;

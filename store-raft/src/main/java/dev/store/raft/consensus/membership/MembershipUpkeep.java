@@ -74,7 +74,10 @@ public final class MembershipUpkeep {
 
     private void decide() {
         try {
-            emptyStart.poll(raft);
+            emptyStart.poll(
+                    raft.recipientCheck().founderGuard(),
+                    () -> raft.division().getInfo().isAlive()
+                            && raft.division().getRaftLog().getNextIndex() > 0);
         } catch (RuntimeException e) {
             LOG.warn("cannot decide whether this node replaces a member", e);
         }

@@ -1,4 +1,6 @@
-/** Reflective access to the internals of Ratis. This is the lowest layer of the consensus packages. */
+/**
+ * Runs Apache Ratis, and works around its defects, which ADR 0005 lists. This package has what all workarounds need.
+ */
 @NullMarked
 package dev.store.raft.consensus.ratis;
 

@@ -54,7 +54,7 @@ public final class CrashLoopGuard implements EntryGuard {
         this(path, skippedEntry, LOG::warn);
     }
 
-    CrashLoopGuard(Path path, String skippedEntry, Consumer<String> warnings) {
+    public CrashLoopGuard(Path path, String skippedEntry, Consumer<String> warnings) {
         this.path = path;
         this.skippedEntry = skippedEntry;
         this.warnings = warnings;

@@ -4,7 +4,6 @@ import dev.store.api.v1.StatusResponse;
 import dev.store.raft.AlignedTimer;
 import dev.store.raft.NamedThreads;
 import dev.store.raft.ReplicaException;
-import dev.store.raft.consensus.ReplicaCore;
 import dev.store.raft.consensus.datadir.DamagedFiles;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.datadir.RaftIds;
@@ -27,10 +26,10 @@ import org.slf4j.LoggerFactory;
  * Decides what a running member does about damage in its files. It hands its leadership to a healthy voter. Once a majority is healthy
  * without it, it restarts as a replacement for itself. Until then it keeps running if it can, because the others may need its vote.
  */
-final class DamageMonitor implements AutoCloseable {
+public final class DamageMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DamageMonitor.class);
 
-    private final ReplicaCore core;
+    private final RunningMember member;
     private final DamageHandler damage;
     private final DamagedFiles files;
     private final Scrubber scrubber;
@@ -46,18 +45,18 @@ final class DamageMonitor implements AutoCloseable {
 
     private boolean advised;
 
-    DamageMonitor(ReplicaCore core, DamageHandler damage) throws IOException {
-        this.core = core;
+    public DamageMonitor(RunningMember member, DamageHandler damage) throws IOException {
+        this.member = member;
         this.damage = damage;
-        this.files = new DamagedFiles(core.options.dataDirectory());
+        this.files = new DamagedFiles(member.options().dataDirectory());
         this.repairing = files.reason();
-        this.scrubber = new Scrubber(core, damage);
+        this.scrubber = new Scrubber(member, damage);
         this.executor = new ScheduledThreadPoolExecutor(
-                1, new NamedThreads("repair-" + core.options.self().name()), (task, ended) -> {});
+                1, new NamedThreads("repair-" + member.options().self().name()), (task, ended) -> {});
     }
 
-    void start() {
-        if (OwnMembership.isAdmitted(core.raft.division())) {
+    public void start() {
+        if (OwnMembership.isAdmitted(member.raft().division())) {
             repairing = null;
         }
         scrubber.start();
@@ -65,17 +64,17 @@ final class DamageMonitor implements AutoCloseable {
         var _ = damage.unusable().thenAcceptAsync(this::stop, executor);
     }
 
-    boolean isDamaged() {
+    public boolean isDamaged() {
         return damage.known() != null;
     }
 
     /** Starts the next scrub without its usual pause. */
-    void scrubNow() {
+    public void scrubNow() {
         scrubber.wake();
     }
 
     /** Adds the damage to a status. */
-    StatusResponse explain(StatusResponse status) {
+    public StatusResponse explain(StatusResponse status) {
         StatusResponse.Builder explained = status.toBuilder();
         String known = damage.known();
         if (known != null) {
@@ -87,13 +86,13 @@ final class DamageMonitor implements AutoCloseable {
                     + files.directory() + ": " + repaired);
         } else if (hasOldFiles) {
             // Without a working majority, or after new damage, a rescue may need the old files.
-            String advice = known == null && core.status.info().ready()
+            String advice = known == null && member.ready().getAsBoolean()
                     ? "check the disk, and then delete "
                     : "its old files are in ";
             explained.addProblems("was repaired after damage; " + advice + files.directory());
         }
-        String refusal = core.snapshots.checks().refusal();
-        if (refusal != null && !core.status.info().ready()) {
+        String refusal = member.snapshots().checks().refusal();
+        if (refusal != null && !member.ready().getAsBoolean()) {
             explained.addProblems(refusal);
         }
         return explained.build();
@@ -102,14 +101,14 @@ final class DamageMonitor implements AutoCloseable {
     private void check() {
         try {
             hasOldFiles = Files.exists(files.directory());
-            if (repairing != null && OwnMembership.isAdmitted(core.raft.division())) {
+            if (repairing != null && OwnMembership.isAdmitted(member.raft().division())) {
                 repairing = null;
-                LOG.info("member {} was repaired", core.options.self().name());
+                LOG.info("member {} was repaired", member.options().self().name());
             }
             String known = damage.known();
             if (known != null) {
                 repair(known);
-            } else if (core.disk.isNearlyFull()
+            } else if (member.disk().isNearlyFull()
                     && Files.exists(files.directory())
                     && majority().exists()) {
                 Directories.delete(files.directory());
@@ -118,7 +117,7 @@ final class DamageMonitor implements AutoCloseable {
                         files.directory());
             }
         } catch (IOException | RuntimeException e) {
-            if (!core.closed.get()) {
+            if (!member.closed().getAsBoolean()) {
                 LOG.warn("the repair is delayed: {}", ReplicaException.describe(e));
             }
         }
@@ -126,16 +125,16 @@ final class DamageMonitor implements AutoCloseable {
 
     private void repair(String known) throws IOException {
         HealthyMajority majority = majority();
-        if (core.leadership.leading()) {
+        if (member.leadership().leading()) {
             majority.healthy().stream()
                     .max(Comparator.comparingLong(status -> status.getLog().getLastIndex()))
-                    .ifPresent(best -> core.local
-                            .transferLeadership(RaftIds.name(best.getName()))
+                    .ifPresent(best -> member.transferLeadership()
+                            .apply(RaftIds.name(best.getName()))
                             .copy()
                             .orTimeout(10, TimeUnit.SECONDS)
                             .join());
         }
-        if (majority.exists() && !core.closed.get()) {
+        if (majority.exists() && !member.closed().getAsBoolean()) {
             files.decide(known);
             restart();
         } else if (!advised) {
@@ -145,7 +144,7 @@ final class DamageMonitor implements AutoCloseable {
     }
 
     private void stop(String known) {
-        if (core.closed.get()) {
+        if (member.closed().getAsBoolean()) {
             return;
         }
         try {
@@ -163,17 +162,18 @@ final class DamageMonitor implements AutoCloseable {
     }
 
     private void restart() {
-        damage.restart("member \"" + core.options.self().name() + "\" has damaged files to repair");
+        damage.restart("member \"" + member.options().self().name() + "\" has damaged files to repair");
         close();
     }
 
     private HealthyMajority majority() {
         Map<String, String> voters = new TreeMap<>();
-        for (RaftPeer voter : core.raft.division().getRaftConf().getCurrentPeers()) {
+        for (RaftPeer voter : member.raft().division().getRaftConf().getCurrentPeers()) {
             voters.put(
-                    RaftIds.name(voter.getId()), core.raft.endpoints().of(voter).client());
+                    RaftIds.name(voter.getId()),
+                    member.raft().endpoints().of(voter).client());
         }
-        return new HealthyMajority(core.options, core.raft.endpoints(), voters);
+        return new HealthyMajority(member.options(), member.raft().endpoints(), voters);
     }
 
     @Override

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * <p>A damaged member reports its damage in its own status before it asks. Of two members that find damage at the same time, at least
  * one therefore sees the other's, so they never both count on each other.
  */
-final class HealthyMajority {
+public final class HealthyMajority {
     /** The start of the status problem of a damaged member. Members of other versions rely on this text. */
     static final String DAMAGED = "damaged files: ";
 
@@ -32,7 +32,7 @@ final class HealthyMajority {
     private final Map<String, String> voters;
 
     /** @param voters the client endpoints of all voters, by name */
-    HealthyMajority(ReplicaOptions options, MemberClients members, Map<String, String> voters) {
+    public HealthyMajority(ReplicaOptions options, MemberClients members, Map<String, String> voters) {
         this.options = options;
         this.members = members;
         this.voters = voters;
@@ -44,7 +44,7 @@ final class HealthyMajority {
     }
 
     /** Whether a majority without this member is healthy, and is led by one of its members. Blocks. */
-    boolean exists() {
+    public boolean exists() {
         List<StatusResponse> healthy = healthy();
         return healthy.stream()
                 .filter(status -> status.getRole() == MemberRole.MEMBER_ROLE_LEADER)

@@ -1,7 +1,6 @@
 package dev.store.raft.consensus.recovery;
 
 import dev.store.raft.NamedThreads;
-import dev.store.raft.consensus.ReplicaCore;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.ratis.log.LogFiles;
 import dev.store.raft.consensus.snapshot.LiveDirectories;
@@ -44,7 +43,7 @@ final class Scrubber implements AutoCloseable {
     /** The pause after a pass, as a multiple of the time that its bytes take at the limited rate. */
     private static final int PAUSE_FACTOR = 50;
 
-    private final ReplicaCore core;
+    private final RunningMember member;
     private final DamageHandler damage;
     private final Semaphore wakeUps = new Semaphore(0);
     private final Thread thread;
@@ -58,10 +57,10 @@ final class Scrubber implements AutoCloseable {
         void run() throws IOException;
     }
 
-    Scrubber(ReplicaCore core, DamageHandler damage) {
-        this.core = core;
+    Scrubber(RunningMember member, DamageHandler damage) {
+        this.member = member;
         this.damage = damage;
-        this.thread = new NamedThreads("scrub-" + core.options.self().name()).newThread(this::run);
+        this.thread = new NamedThreads("scrub-" + member.options().self().name()).newThread(this::run);
     }
 
     void start() {
@@ -86,7 +85,7 @@ final class Scrubber implements AutoCloseable {
 
     private void run() {
         long pauseMillis = FIRST_PAUSE.toMillis();
-        while (!core.closed.get()) {
+        while (!member.closed().getAsBoolean()) {
             try {
                 boolean _ = wakeUps.tryAcquire(pauseMillis, TimeUnit.MILLISECONDS);
                 wakeUps.drainPermits();
@@ -94,7 +93,7 @@ final class Scrubber implements AutoCloseable {
             } catch (InterruptedException | CancellationException e) {
                 return;
             } catch (IOException | RuntimeException e) {
-                if (!core.closed.get()) {
+                if (!member.closed().getAsBoolean()) {
                     LOG.warn("the scrub could not read all files, and will be repeated: {}", e.toString());
                 }
             }
@@ -122,7 +121,7 @@ final class Scrubber implements AutoCloseable {
         }
         pause(RECHECK_PAUSE.toMillis());
         String second = finding(check);
-        if (first.equals(second) && !core.closed.get()) {
+        if (first.equals(second) && !member.closed().getAsBoolean()) {
             damage.found(first);
         }
         return second == null;
@@ -138,14 +137,14 @@ final class Scrubber implements AutoCloseable {
     }
 
     private void checkLog() throws IOException {
-        RaftLog log = core.raft.division().getRaftLog();
+        RaftLog log = member.raft().division().getRaftLog();
         long first = log.getStartIndex();
         // Later entries may be half written, or about to be replaced.
         long last = Math.min(log.getLastCommittedIndex(), log.getFlushIndex());
         if (first < 0 || last < first) {
             return;
         }
-        Path directory = DataDirectory.logDirectory(core.options);
+        Path directory = DataDirectory.logDirectory(member.options());
         try {
             LogFiles.End end = LogFiles.read(directory, first, entry -> pace(entry.getSerializedSize()));
             if (end.next() <= last && log.getTermIndex(end.next()) != null) {
@@ -157,24 +156,25 @@ final class Scrubber implements AutoCloseable {
     }
 
     private void checkLiveState() throws IOException {
-        List<Path> states = LiveDirectories.list(core.options.dataDirectory());
+        List<Path> states = LiveDirectories.list(member.options().dataDirectory());
         if (states.isEmpty()) {
-            throw new DamageException(core.options.dataDirectory().resolve("db") + ": the state is missing");
+            throw new DamageException(member.options().dataDirectory().resolve("db") + ": the state is missing");
         }
-        checkTables(core.snapshots.checks().format().inspect(states.get(states.size() - 1)));
+        checkTables(member.snapshots().checks().format().inspect(states.get(states.size() - 1)));
     }
 
     private void checkSnapshots() throws IOException {
-        Set<Path> snapshots = new TreeSet<>(SnapshotStore.list(core.options.dataDirectory()));
-        SnapshotStore.Snapshot latest = core.snapshots.latest();
+        Set<Path> snapshots = new TreeSet<>(SnapshotStore.list(member.options().dataDirectory()));
+        SnapshotStore.Snapshot latest = member.snapshots().latest();
         if (latest != null) {
             snapshots.add(latest.directory());
         }
         for (Path snapshot : snapshots) {
             try {
-                checkTables(core.snapshots.checks().format().inspectSnapshot(snapshot, SnapshotStore.index(snapshot)));
+                checkTables(
+                        member.snapshots().checks().format().inspectSnapshot(snapshot, SnapshotStore.index(snapshot)));
             } catch (DamageException e) {
-                if (core.snapshots.retains(snapshot)) {
+                if (member.snapshots().retains(snapshot)) {
                     throw e;
                 }
             }

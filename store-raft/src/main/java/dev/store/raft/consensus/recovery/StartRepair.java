@@ -1,9 +1,9 @@
 package dev.store.raft.consensus.recovery;
 
+import dev.store.raft.MemberClients;
 import dev.store.raft.PeerAddress;
 import dev.store.raft.ReplicaException;
 import dev.store.raft.ReplicaOptions;
-import dev.store.raft.consensus.ReplicaDependencies;
 import dev.store.raft.consensus.datadir.DamagedFiles;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.ratis.log.RaftMetadata;
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Repairs a member that cannot run on its files. The run that finds the damage reports it, and the next start acts on the report. */
-final class StartRepair {
+public final class StartRepair {
     private static final Logger LOG = LoggerFactory.getLogger(StartRepair.class);
 
     /** Long enough for members that were started together to elect a leader. */
@@ -27,12 +27,14 @@ final class StartRepair {
     private static final long RETRY_NANOS = 500_000_000;
 
     private final ReplicaOptions options;
-    private final ReplicaDependencies dependencies;
+    private final MemberClients members;
+    private final Callbacks callbacks;
     private final DamagedFiles files;
 
-    StartRepair(ReplicaOptions options, ReplicaDependencies dependencies) {
+    public StartRepair(ReplicaOptions options, MemberClients members, Callbacks callbacks) {
         this.options = options;
-        this.dependencies = dependencies;
+        this.members = members;
+        this.callbacks = callbacks;
         this.files = new DamagedFiles(options.dataDirectory());
     }
 
@@ -41,7 +43,7 @@ final class StartRepair {
      *
      * @throws ReplicaException if the files are unusable and there is no healthy majority
      */
-    void run() throws IOException {
+    public void run() throws IOException {
         if (!files.setAside()) {
             String damage = files.takeReport();
             if (damage == null) {
@@ -58,7 +60,7 @@ final class StartRepair {
     }
 
     /** Reports the damage that made a start fail, if any, and returns the failure with advice. */
-    ReplicaException failed(ReplicaException failure) {
+    public ReplicaException failed(ReplicaException failure) {
         String damage = DamageException.describe(failure);
         if (damage == null) {
             return failure;
@@ -79,7 +81,7 @@ final class StartRepair {
         LOG.error("damaged files: {}; waiting for a healthy majority to repair this member", damage);
         HealthyMajority majority = majority();
         long start = System.nanoTime();
-        try (Closeable callbacks = dependencies.repair().callbacks().open()) {
+        try (Closeable port = callbacks.open()) {
             // The addresses in the configuration may be outdated, or be part of the damage.
             while (!majority.exists() && !majorityOfFounders().exists()) {
                 if (System.nanoTime() - start > TIMEOUT.toNanos()
@@ -99,14 +101,20 @@ final class StartRepair {
     /** The list of voters may be outdated. But this member is not running, so a leader has a majority without it in any case. */
     private HealthyMajority majority() {
         Map<String, String> voters = RaftMetadata.voters(DataDirectory.logDirectory(options));
-        return voters.isEmpty() ? majorityOfFounders() : new HealthyMajority(options, dependencies.members(), voters);
+        return voters.isEmpty() ? majorityOfFounders() : new HealthyMajority(options, members, voters);
     }
 
     private HealthyMajority majorityOfFounders() {
         return new HealthyMajority(
                 options,
-                dependencies.members(),
+                members,
                 options.initialMembers().stream()
                         .collect(Collectors.toMap(PeerAddress::name, PeerAddress::clientEndpoint)));
+    }
+
+    /** Serves the callbacks of other members until the result is closed. */
+    @FunctionalInterface
+    public interface Callbacks {
+        Closeable open() throws IOException;
     }
 }

@@ -7,7 +7,6 @@ import dev.store.raft.ReplicaOptions;
 import dev.store.raft.SnapshotFile;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
-import dev.store.raft.consensus.recovery.Rescue;
 import dev.store.raft.keyspace.LogPosition;
 import dev.store.raft.storage.DamageException;
 import dev.store.raft.storage.StorageException;

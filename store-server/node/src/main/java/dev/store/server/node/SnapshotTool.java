@@ -2,8 +2,8 @@ package dev.store.server.node;
 
 import dev.store.raft.ReplicaException;
 import dev.store.raft.SnapshotFile;
-import dev.store.raft.consensus.recovery.Rescue;
 import dev.store.raft.consensus.snapshot.BackupFile;
+import dev.store.raft.consensus.snapshot.Rescue;
 import dev.store.raft.consensus.snapshot.RocksFormat;
 import dev.store.raft.consensus.snapshot.StateFormat;
 import dev.store.raft.storage.DamageException;

@@ -2,8 +2,8 @@ package dev.store.server.backup.restore;
 
 import dev.store.raft.ReplicaException;
 import dev.store.raft.consensus.datadir.PrivateDirectory;
-import dev.store.raft.consensus.recovery.StateRestore;
 import dev.store.raft.consensus.snapshot.RestoredCluster;
+import dev.store.raft.consensus.snapshot.StateRestore;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Scope;

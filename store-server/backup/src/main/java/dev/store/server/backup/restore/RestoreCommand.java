@@ -2,9 +2,9 @@ package dev.store.server.backup.restore;
 
 import dev.store.raft.ReplicaException;
 import dev.store.raft.consensus.datadir.PrivateDirectory;
-import dev.store.raft.consensus.recovery.SnapshotRestore;
-import dev.store.raft.consensus.recovery.SnapshotRestore.Restored;
 import dev.store.raft.consensus.snapshot.RestoredCluster;
+import dev.store.raft.consensus.snapshot.SnapshotRestore;
+import dev.store.raft.consensus.snapshot.SnapshotRestore.Restored;
 import dev.store.server.configuration.secret.OfflineSecrets;
 import dev.store.server.configuration.secret.SecretsSettings;
 import dev.store.server.kernel.node.DataDirectoryCheck;

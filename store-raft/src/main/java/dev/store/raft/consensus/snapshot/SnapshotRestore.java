@@ -1,15 +1,10 @@
-package dev.store.raft.consensus.recovery;
+package dev.store.raft.consensus.snapshot;
 
 import dev.store.raft.ReplicaException;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.datadir.PrivateDirectory;
-import dev.store.raft.consensus.snapshot.BackupFile;
-import dev.store.raft.consensus.snapshot.RestoredCluster;
-import dev.store.raft.consensus.snapshot.RocksFormat;
-import dev.store.raft.consensus.snapshot.SnapshotFiles;
-import dev.store.raft.consensus.snapshot.SnapshotManifest;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.storage.DamageException;

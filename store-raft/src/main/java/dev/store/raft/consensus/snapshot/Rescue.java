@@ -1,4 +1,4 @@
-package dev.store.raft.consensus.recovery;
+package dev.store.raft.consensus.snapshot;
 
 import dev.store.raft.ReplicaException;
 import dev.store.raft.SnapshotFile;
@@ -7,10 +7,6 @@ import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.ratis.log.AppliedMarkerFile;
 import dev.store.raft.consensus.ratis.log.CommitIndexMarkerFile;
 import dev.store.raft.consensus.ratis.log.LogFiles;
-import dev.store.raft.consensus.snapshot.BackupFile;
-import dev.store.raft.consensus.snapshot.LiveDirectories;
-import dev.store.raft.consensus.snapshot.SnapshotStore;
-import dev.store.raft.consensus.snapshot.StateFormat;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.LogPosition;
 import dev.store.raft.storage.DamageException;

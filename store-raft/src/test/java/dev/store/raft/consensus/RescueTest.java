@@ -1,17 +1,18 @@
-package dev.store.raft.consensus.recovery;
+package dev.store.raft.consensus;
 
 import static dev.store.raft.consensus.TestDependencies.ROCKS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.store.api.internal.Sha256;
 import dev.store.raft.ReplicaException;
-import dev.store.raft.consensus.Cluster;
-import dev.store.raft.consensus.Harm;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.ratis.log.CommitIndexMarkerFile;
 import dev.store.raft.consensus.ratis.log.LogFiles;
 import dev.store.raft.consensus.ratis.log.LogReplay;
 import dev.store.raft.consensus.snapshot.BackupFile;
+import dev.store.raft.consensus.snapshot.Rescue;
+import dev.store.raft.consensus.snapshot.SnapshotRestore;
 import dev.store.raft.consensus.snapshot.SnapshotStore;
 import dev.store.raft.storage.DamageException;
 import java.io.ByteArrayOutputStream;

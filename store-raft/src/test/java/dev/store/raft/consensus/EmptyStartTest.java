@@ -1,8 +1,8 @@
-package dev.store.raft.consensus.founding;
+package dev.store.raft.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.store.raft.PeerAddress;
-import dev.store.raft.consensus.Cluster;
 import dev.store.raft.consensus.datadir.Directories;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,9 +1,8 @@
-package dev.store.raft.consensus.recovery;
+package dev.store.raft.consensus.snapshot;
 
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.datadir.PrivateDirectory;
-import dev.store.raft.consensus.snapshot.RestoredCluster;
 import dev.store.raft.keyspace.Keyspace;
 import dev.store.raft.keyspace.LogPosition;
 import java.io.Closeable;

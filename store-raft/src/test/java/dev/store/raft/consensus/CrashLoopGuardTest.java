@@ -1,10 +1,11 @@
-package dev.store.raft.consensus.recovery;
+package dev.store.raft.consensus;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.Put;
+import dev.store.raft.consensus.recovery.CrashLoopGuard;
 import dev.store.raft.keyspace.AppliedListener;
 import dev.store.raft.keyspace.EntryGuard;
 import dev.store.raft.keyspace.LogPosition;
