@@ -1,6 +1,6 @@
 package dev.store.api.client;
 
-import dev.store.api.internal.WeakValues;
+import com.google.common.collect.MapMaker;
 import dev.store.api.text.HostPort;
 import io.grpc.Attributes;
 import io.grpc.EquivalentAddressGroup;
@@ -17,6 +17,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -38,7 +39,7 @@ final class Dialer {
     private static final long LATER_DELAY_NANOS = 4_000_000_000L;
 
     /** gRPC finds a resolver only by the scheme of a channel's target, so the target names the dialer by its id. */
-    private static final WeakValues<String, Dialer> BY_ID = new WeakValues<>();
+    private static final Map<String, Dialer> BY_ID = new MapMaker().weakValues().makeMap();
 
     private static final AtomicLong LAST_ID = new AtomicLong();
     private static final String SCHEME = Provider.register();
@@ -112,7 +113,7 @@ final class Dialer {
 
     /** The target of a channel that uses this dialer. */
     String target() {
-        var _ = BY_ID.get(id, () -> this);
+        BY_ID.put(id, this);
         return SCHEME + ":///" + id;
     }
 
@@ -172,7 +173,7 @@ final class Dialer {
             if (!scheme.equals(target.getScheme())) {
                 return null;
             }
-            return BY_ID.get(target.getPath().substring(1), () -> {
+            return BY_ID.computeIfAbsent(target.getPath().substring(1), _ -> {
                         throw new IllegalStateException(target + ": its client no longer exists");
                     })
                     .resolver(args);

@@ -87,7 +87,7 @@ public final class StoreClient implements AutoCloseable {
     public synchronized LockClient locks() {
         LockClient made = locks;
         if (made == null) {
-            made = new LockClient(this);
+            made = new LockClient(leases(), calls());
             locks = made;
         }
         return made;

@@ -5,6 +5,7 @@ import dev.store.api.Internal;
 import dev.store.api.format.Assignments;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.format.SyntaxException;
+import dev.store.api.text.FileText;
 import dev.store.api.text.ListText;
 import dev.store.api.text.TimeText;
 import dev.store.api.v1.ConfigEntry;
@@ -46,8 +47,7 @@ public final class ConfigValues {
 
     /** The text without the byte-order mark that some editors begin files with. */
     private static String text(ByteString content) {
-        String text = content.toStringUtf8();
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        return FileText.withoutMark(content.toStringUtf8());
     }
 
     static ConfigValues of(ConfigEntry entry) {

@@ -1,8 +1,8 @@
 package dev.store.api.discovery;
 
+import com.google.common.collect.MapMaker;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.client.Calls;
-import dev.store.api.internal.WeakValues;
 import dev.store.api.v1.InstanceRef;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -34,7 +34,7 @@ final class OwnInstances {
         final KeyedSerializer<Key> serializer = new KeyedSerializer<>();
 
         /** By namespace. The client's timer refers to each sender that has instances. */
-        final WeakValues<String, HeartbeatSender> senders = new WeakValues<>();
+        final Map<String, HeartbeatSender> senders = new MapMaker().weakValues().makeMap();
 
         @GuardedBy("this")
         final Map<Key, RegisteredInstance> byName = new HashMap<>();
@@ -65,7 +65,7 @@ final class OwnInstances {
     }
 
     HeartbeatSender heartbeats() {
-        return shared.senders.get(calls.namespace(), () -> new HeartbeatSender(calls));
+        return shared.senders.computeIfAbsent(calls.namespace(), _ -> new HeartbeatSender(calls));
     }
 
     /** Runs a register or deregister call after the earlier calls for the same instance have finished. */

@@ -2,6 +2,7 @@ package dev.store.api.files;
 
 import dev.store.api.Internal;
 import dev.store.api.internal.Sha256;
+import dev.store.api.text.FileText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -95,7 +96,7 @@ public final class MasterKeyFile {
     }
 
     private static String text(byte[] content) {
-        return new String(content, StandardCharsets.UTF_8).replaceFirst("\\A\\uFEFF", "");
+        return FileText.withoutMark(new String(content, StandardCharsets.UTF_8));
     }
 
     /** A short hash, which names a key in messages. */

@@ -1,13 +1,12 @@
 package dev.store.api.locks;
 
+import com.google.common.collect.MapMaker;
 import dev.store.api.Internal;
 import dev.store.api.client.Bytes;
 import dev.store.api.client.Calls;
 import dev.store.api.client.LeaseClient;
-import dev.store.api.client.StoreClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
-import dev.store.api.internal.WeakValues;
 import dev.store.api.v1.DescribeLockRequest;
 import dev.store.api.v1.DescribeLockResponse;
 import dev.store.api.v1.LocksGrpc;
@@ -16,6 +15,7 @@ import dev.store.api.v1.VerifyLockResponse;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -40,13 +40,14 @@ public final class LockClient {
     private final LeaseClient leaseClient;
     private final Calls calls;
     private final QueueEntries queueEntries;
-    private final WeakValues<Duration, SharedLease> leases = new WeakValues<>();
+    private final Map<Duration, SharedLease> leases =
+            new MapMaker().weakValues().makeMap();
 
-    /** Use {@link StoreClient#locks}. */
+    /** Use {@code StoreClient.locks()}. */
     @Internal
-    public LockClient(StoreClient store) {
-        this.leaseClient = store.leases();
-        this.calls = store.calls();
+    public LockClient(LeaseClient leaseClient, Calls calls) {
+        this.leaseClient = leaseClient;
+        this.calls = calls;
         this.queueEntries = new QueueEntries(calls);
     }
 
@@ -81,7 +82,7 @@ public final class LockClient {
     }
 
     private SharedLease lease(Duration ttl) {
-        return leases.get(ttl, () -> new SharedLease(leaseClient, calls, ttl));
+        return leases.computeIfAbsent(ttl, _ -> new SharedLease(leaseClient, calls, ttl));
     }
 
     /**

@@ -123,13 +123,13 @@ class TypedTextTest {
 
     @Test
     void filesAreTextAsEditorsSaveIt() {
-        assertThat(Utf8Text.of(ByteString.copyFromUtf8("\uFEFFa\r\né"))).isEqualTo("a\r\né");
-        assertThat(Utf8Text.of(ByteString.EMPTY)).isEmpty();
-        assertThatThrownBy(() -> Utf8Text.of(ByteString.copyFrom("a\nCafé", StandardCharsets.ISO_8859_1)))
+        assertThat(FileText.decode(ByteString.copyFromUtf8("\uFEFFa\r\né"))).isEqualTo("a\r\né");
+        assertThat(FileText.decode(ByteString.EMPTY)).isEmpty();
+        assertThatThrownBy(() -> FileText.decode(ByteString.copyFrom("a\nCafé", StandardCharsets.ISO_8859_1)))
                 .hasMessage("line 2: byte 0xe9 (expected: UTF-8; save it as that, or convert it with iconv)");
-        assertThatThrownBy(() -> Utf8Text.of(ByteString.copyFrom("a", StandardCharsets.UTF_16LE)))
+        assertThatThrownBy(() -> FileText.decode(ByteString.copyFrom("a", StandardCharsets.UTF_16LE)))
                 .hasMessageContaining("line 1: a NUL");
-        assertThatThrownBy(() -> Utf8Text.of(ByteString.copyFrom(new byte[] {'a', (byte) 0xC3})))
+        assertThatThrownBy(() -> FileText.decode(ByteString.copyFrom(new byte[] {'a', (byte) 0xC3})))
                 .hasMessageContaining("0xc3");
     }
 

@@ -2,8 +2,8 @@ package dev.store.cli.command;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.files.InputFiles;
+import dev.store.api.text.FileText;
 import dev.store.api.text.TokenText;
-import dev.store.api.text.Utf8Text;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.io.FileInputStream;
@@ -41,11 +41,11 @@ public final class Input {
         }
     }
 
-    /** Reads a UTF-8 file and removes its byte-order mark. An error gives the position of the invalid bytes. */
+    /** Reads a text file. An error gives the position of the invalid bytes. */
     public static String text(Context context, String path, int bytesMax) throws IOException {
         ByteString bytes = file(context, path, bytesMax);
         try {
-            return Utf8Text.of(bytes);
+            return FileText.decode(bytes);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException((path.equals("-") ? "standard input" : path) + ": " + e.getMessage(), e);
         }

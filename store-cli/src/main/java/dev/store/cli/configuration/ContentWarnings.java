@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.text.FileText;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigType;
 import dev.store.cli.command.Context;
@@ -80,7 +81,7 @@ final class ContentWarnings {
     }
 
     private static String text(ConfigDraft draft) {
-        return draft.getContent().toStringUtf8().replace("\ufeff", "");
+        return FileText.withoutMark(draft.getContent().toStringUtf8());
     }
 
     private static void warn(Context context, String message) {

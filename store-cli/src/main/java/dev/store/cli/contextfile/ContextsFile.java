@@ -2,7 +2,7 @@ package dev.store.cli.contextfile;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.files.InputFiles;
-import dev.store.api.text.Utf8Text;
+import dev.store.api.text.FileText;
 import dev.store.api.text.VariableText;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
@@ -68,7 +68,7 @@ public final class ContextsFile {
 
     private static String content(File file) throws IOException {
         try (InputStream in = new FileInputStream(file)) {
-            return Utf8Text.of(ByteString.copyFrom(InputFiles.read(in, "content", MAX_BYTES)));
+            return FileText.decode(ByteString.copyFrom(InputFiles.read(in, "content", MAX_BYTES)));
         }
     }
 

@@ -1,11 +1,10 @@
 package dev.store.cli.layouts;
 
 import com.google.protobuf.ByteString;
-import dev.store.api.text.Utf8Text;
+import dev.store.api.text.FileText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
@@ -267,25 +266,15 @@ public final class FileTree implements Closeable {
 
     public static ByteString text(String path, ByteString bytes, int maxBytes) {
         ByteString text = bytes;
-        if (isUtf16(bytes) && bytes.size() <= maxBytes) {
+        if (bytes.size() <= maxBytes && !bytes.isValidUtf8()) {
             try {
-                text = ByteString.copyFromUtf8(StandardCharsets.UTF_16
-                        .newDecoder()
-                        .decode(bytes.asReadOnlyByteBuffer())
-                        .toString());
-            } catch (CharacterCodingException e) {
-                throw invalid(path, "damaged UTF-16 (expected: UTF-8, or valid UTF-16)");
+                text = ByteString.copyFromUtf8(FileText.decode(bytes));
+            } catch (IllegalArgumentException e) {
+                throw invalid(path, String.valueOf(e.getMessage()));
             }
         }
         if (text.size() > maxBytes) {
             throw invalid(path, "too large (expected: at most " + maxBytes + " bytes)");
-        }
-        if (!text.isValidUtf8()) {
-            try {
-                String _ = Utf8Text.of(text);
-            } catch (IllegalArgumentException e) {
-                throw invalid(path, String.valueOf(e.getMessage()));
-            }
         }
         return text;
     }
@@ -297,12 +286,8 @@ public final class FileTree implements Closeable {
 
     /** Like git, takes a file with a NUL for binary. */
     public static boolean isBinary(ByteString bytes) {
-        return !isUtf16(bytes) && bytes.toString(StandardCharsets.ISO_8859_1).indexOf(0) >= 0;
-    }
-
-    private static boolean isUtf16(ByteString bytes) {
-        int mark = bytes.size() < 2 ? 0 : (bytes.byteAt(0) & 0xff) << 8 | (bytes.byteAt(1) & 0xff);
-        return mark == 0xfeff || mark == 0xfffe;
+        return !FileText.isUtf16(bytes)
+                && bytes.toString(StandardCharsets.ISO_8859_1).indexOf(0) >= 0;
     }
 
     public void skip(String path, String reason) {

@@ -1,5 +1,6 @@
 package dev.store.cli.layouts;
 
+import dev.store.api.text.FileText;
 import dev.store.api.text.YamlErrors;
 import java.io.IOException;
 import java.util.HashMap;
@@ -94,7 +95,7 @@ public final class NacosMetadata {
     /** Parses lines of {@code GROUP.DATA_ID.app=NAME}, in which a tilde replaces the last dot of the data id. */
     static Map<String, Item> parseOld(String text, Set<String> paths) {
         Map<String, String> applications = new HashMap<>();
-        for (String line : text.replace("\uFEFF", "")
+        for (String line : FileText.withoutMark(text)
                 .lines()
                 .filter(line -> !line.isBlank())
                 .toList()) {

@@ -1,6 +1,7 @@
 package dev.store.cli.layouts;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.text.FileText;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -145,7 +146,7 @@ public final class SpringRepository {
         boolean properties = name.endsWith(".properties");
         StringBuilder joined = new StringBuilder();
         for (ByteString content : contents) {
-            String text = content.toStringUtf8().replaceFirst("^\uFEFF", "");
+            String text = FileText.withoutMark(content.toStringUtf8());
             if (!joined.isEmpty()) {
                 // A separator of properties counts only if no comment is next to it.
                 joined.append(properties ? "\n#---\n\n" : "---\n");

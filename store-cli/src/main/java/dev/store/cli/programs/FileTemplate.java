@@ -6,7 +6,7 @@ import dev.store.api.discovery.ServiceInstance;
 import dev.store.api.error.StoreException;
 import dev.store.api.files.FileAccess;
 import dev.store.api.files.InputFiles;
-import dev.store.api.text.Utf8Text;
+import dev.store.api.text.FileText;
 import dev.store.cli.error.ExitCode;
 import freemarker.cache.StringTemplateLoader;
 import freemarker.core.InvalidReferenceException;
@@ -61,7 +61,7 @@ final class FileTemplate {
         }
         String text;
         try {
-            text = Utf8Text.of(ByteString.copyFrom(bytes));
+            text = FileText.decode(ByteString.copyFrom(bytes));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("template " + file + ": " + e.getMessage(), e);
         }
@@ -86,7 +86,7 @@ final class FileTemplate {
         settings.setLocale(Locale.ROOT);
         settings.setOutputEncoding("UTF-8");
         try {
-            return new FileTemplate(new Template(name, text.startsWith("\uFEFF") ? text.substring(1) : text, settings));
+            return new FileTemplate(new Template(name, text, settings));
         } catch (ParseException e) {
             throw new IllegalArgumentException(
                     position(name, e.getLineNumber(), e.getColumnNumber()) + ": " + e.getEditorMessage(), e);

@@ -2,12 +2,11 @@ package dev.store.cli.traffic;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
-import dev.store.api.text.Utf8Text;
+import dev.store.api.text.FileText;
 import dev.store.api.text.YamlErrors;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Input;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -111,21 +110,11 @@ final class PolicyFile {
     }
 
     private String decode(ByteString bytes) {
-        String text;
-        boolean utf16 = bytes.size() >= 2
-                && (bytes.byteAt(0) & 0xff) + (bytes.byteAt(1) & 0xff) == 0xfe + 0xff
-                && ((bytes.byteAt(0) & 0xff) == 0xff || (bytes.byteAt(0) & 0xff) == 0xfe);
-        if (utf16) {
-            // The byte-order mark determines the endianness.
-            text = bytes.toString(StandardCharsets.UTF_16);
-        } else {
-            try {
-                text = Utf8Text.of(bytes);
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
-            }
+        try {
+            return FileText.decode(bytes).replace("\r\n", "\n").replace('\r', '\n');
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(path + ": " + e.getMessage(), e);
         }
-        return text.replace("\r\n", "\n").replace('\r', '\n');
     }
 
     private static List<Document> splitDocuments(String text) {

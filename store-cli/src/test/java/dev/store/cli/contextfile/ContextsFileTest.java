@@ -106,8 +106,8 @@ class ContextsFileTest {
     }
 
     @Test
-    void aUtf16FileIsRejectedWithItsName() throws IOException {
-        Files.write(directory.resolve("contexts.yaml"), "contexts:\n".getBytes(StandardCharsets.UTF_16));
+    void aFileThatIsNotTextIsRejectedWithItsName() throws IOException {
+        Files.write(directory.resolve("contexts.yaml"), "contexts:\n".getBytes(StandardCharsets.UTF_16LE));
 
         assertThatThrownBy(() -> file().read()).hasMessageContaining("contexts.yaml");
     }

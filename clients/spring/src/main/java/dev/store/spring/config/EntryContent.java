@@ -2,6 +2,7 @@ package dev.store.spring.config;
 
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.ConfigVersion;
+import dev.store.api.text.FileText;
 import java.util.Set;
 
 /**
@@ -18,7 +19,6 @@ record EntryContent(String name, ConfigFormat format, String text, boolean secre
             return new EntryContent(name, ConfigFormat.JSON, version.json(), version.secret());
         }
         String text = version.text();
-        return new EntryContent(
-                name, version.format(), text.startsWith("\uFEFF") ? text.substring(1) : text, version.secret());
+        return new EntryContent(name, version.format(), FileText.withoutMark(text), version.secret());
     }
 }

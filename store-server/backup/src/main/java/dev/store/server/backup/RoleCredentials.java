@@ -5,11 +5,11 @@ import com.google.common.base.Throwables;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.files.FileAccess;
 import dev.store.api.files.InputFiles;
+import dev.store.api.text.FileText;
 import dev.store.api.tls.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -163,9 +163,7 @@ final class RoleCredentials implements S3Credentials {
 
     private static String token(Path file) {
         try {
-            return new String(InputFiles.read(file, MAX_TOKEN_BYTES), StandardCharsets.UTF_8)
-                    .replace("\uFEFF", "")
-                    .strip();
+            return FileText.decodeSecret(InputFiles.read(file, MAX_TOKEN_BYTES)).strip();
         } catch (IOException e) {
             throw new UncheckedIOException(new Target.Refused(
                     FAILED + "AWS_WEB_IDENTITY_TOKEN_FILE " + file + ": " + FileAccess.readFailure(e)));

@@ -1,5 +1,6 @@
 package dev.store.server.configuration.format;
 
+import dev.store.api.text.FileText;
 import dev.store.api.format.Assignments;
 import dev.store.api.v1.ConfigType;
 import java.util.ArrayList;
@@ -59,11 +60,11 @@ final class AssignmentsRewriter {
     /** Replaces the placeholders in comments and names, and those that stand alone on a line. */
     private String outside(int from, int to) {
         return replace.apply(text.substring(from, to), (start, end, value) -> {
-            String before = ContentParser.stripBom(text.substring(lineStart(from + start), from + start));
+            String before = FileText.withoutMark(text.substring(lineStart(from + start), from + start));
             if (before.isBlank()
                     && value.wholeOf() != null
                     && restOfLine(from + end).isBlank()) {
-                return ContentParser.stripBom(value.text());
+                return FileText.withoutMark(value.text());
             }
             String comments = type == ConfigType.CONFIG_TYPE_INI ? "#;" : "#";
             boolean comment = before.chars().anyMatch(c -> comments.indexOf(c) >= 0);

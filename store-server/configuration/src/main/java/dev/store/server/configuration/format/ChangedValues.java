@@ -1,5 +1,6 @@
 package dev.store.server.configuration.format;
 
+import dev.store.api.text.FileText;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
@@ -85,7 +86,7 @@ public final class ChangedValues {
     private ChangedValues(EntryName name, ConfigEntry version) {
         this.name = name;
         this.secret = version.getSecret();
-        this.text = ContentParser.stripBom(version.getContent().toStringUtf8());
+        this.text = FileText.withoutMark(version.getContent().toStringUtf8());
     }
 
     public static List<Warning> in(EntryName name, ConfigEntry version) {

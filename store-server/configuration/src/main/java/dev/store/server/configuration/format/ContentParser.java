@@ -1,5 +1,6 @@
 package dev.store.server.configuration.format;
 
+import dev.store.api.text.FileText;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -73,7 +74,7 @@ public final class ContentParser {
         try {
             return tree == null || type != ConfigType.CONFIG_TYPE_YAML
                     ? tree
-                    : YamlContent.parseAsWritten(stripBom(utf8(content)));
+                    : YamlContent.parseAsWritten(FileText.withoutMark(utf8(content)));
         } catch (Malformed e) {
             throw malformed(entry, type, e);
         }
@@ -105,7 +106,7 @@ public final class ContentParser {
             return treeIfAny(type, content);
         }
         try {
-            return YamlContent.only(YamlContent.documents(stripBom(utf8(content)), true));
+            return YamlContent.only(YamlContent.documents(FileText.withoutMark(utf8(content)), true));
         } catch (Malformed e) {
             return null;
         }
@@ -121,7 +122,7 @@ public final class ContentParser {
     /** Parses all documents of YAML content; empty if the content is malformed. */
     static List<JsonNode> documentsIfAny(ByteString yaml) {
         try {
-            return YamlContent.documents(stripBom(utf8(yaml)));
+            return YamlContent.documents(FileText.withoutMark(utf8(yaml)));
         } catch (Malformed e) {
             return List.of();
         }
@@ -129,7 +130,7 @@ public final class ContentParser {
 
     private static @Nullable JsonNode parse(ConfigType type, ByteString content) throws Malformed {
         WorkBudget.spend(BYTE_STEPS * content.size());
-        String text = stripBom(utf8(content));
+        String text = FileText.withoutMark(utf8(content));
         try {
             return switch (type) {
                 case CONFIG_TYPE_JSON -> JsonContent.parse(text);
@@ -172,11 +173,6 @@ public final class ContentParser {
         return unseen
                 ? new Malformed(reason.getMessage() + "; found a no-break space (U+00A0)", reason.line, reason.column)
                 : reason;
-    }
-
-    /** Strips the byte order mark that Notepad, Excel and PowerShell write at the start of a file. */
-    static String stripBom(String text) {
-        return text.startsWith("\uFEFF") ? text.substring(1) : text;
     }
 
     /** Rejects NUL characters. ASCII text encoded as UTF-16 is also valid UTF-8, with a NUL beside each letter. */

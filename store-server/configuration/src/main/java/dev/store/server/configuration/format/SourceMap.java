@@ -1,5 +1,6 @@
 package dev.store.server.configuration.format;
 
+import dev.store.api.text.FileText;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.format.Assignments;
@@ -39,7 +40,7 @@ public record SourceMap(int line, int column, Map<String, SourceMap> children) {
 
     /** Maps content that {@link ContentParser} has accepted. */
     public static SourceMap of(ConfigType type, ByteString content) {
-        String text = ContentParser.stripBom(content.toStringUtf8());
+        String text = FileText.withoutMark(content.toStringUtf8());
         SourceMap root = at(1, 1);
         switch (type) {
             case CONFIG_TYPE_JSON -> json(text, root);

@@ -1,6 +1,7 @@
 package dev.store.server.configuration.format;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.text.FileText;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.configuration.request.ConfigRequests;
 import dev.store.server.configuration.spring.format.Property;
@@ -37,7 +38,7 @@ public final class SpringCompatibilityCheck {
     /** Describes the first difference in well-formed content, given the tree that a schema sees. */
     public static Optional<String> difference(ConfigType type, ByteString content, JsonNode tree) {
         String marked = content.toStringUtf8();
-        String text = marked.startsWith("\uFEFF") ? marked.substring(1) : marked;
+        String text = FileText.withoutMark(marked);
         try {
             return switch (type) {
                 case CONFIG_TYPE_YAML -> inYaml(text);

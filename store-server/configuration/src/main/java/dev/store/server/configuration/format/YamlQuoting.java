@@ -2,6 +2,7 @@ package dev.store.server.configuration.format;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
+import dev.store.api.text.FileText;
 import dev.store.api.v1.ConfigType;
 import java.util.Map;
 import java.util.TreeMap;
@@ -50,7 +51,7 @@ final class YamlQuoting implements Quoting {
 
     private void findScalars() {
         int codePoints = 0;
-        int characters = content.startsWith("\ufeff") ? 1 : 0;
+        int characters = content.length() - FileText.withoutMark(content).length();
         for (Event event : new Parse(SETTINGS).parseString(content.substring(characters))) {
             if (event instanceof ScalarEvent scalar && scalar.getValue().contains("${")) {
                 int from = scalar.getStartMark().map(Mark::getIndex).orElse(0);

@@ -1,6 +1,7 @@
 package dev.store.server.configuration.publish;
 
 import dev.store.api.format.ConfigTypes;
+import dev.store.api.text.FileText;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.configuration.request.EntryName;
@@ -46,7 +47,7 @@ final class EmptyContent {
 
     private static boolean isEmpty(ConfigEntry entry) {
         ConfigType type = ConfigTypes.of(entry);
-        String text = entry.getContent().toStringUtf8().replace("\ufeff", "");
+        String text = FileText.withoutMark(entry.getContent().toStringUtf8());
         if (type == ConfigType.CONFIG_TYPE_TEXT) {
             return text.isBlank();
         }

@@ -2,6 +2,7 @@ package dev.store.server.configuration.reference;
 
 import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
+import dev.store.api.text.FileText;
 import dev.store.server.configuration.request.EntryName;
 import dev.store.server.configuration.spring.format.FlatProperties;
 import dev.store.server.configuration.spring.format.ImportLocation;
@@ -182,7 +183,7 @@ final class SpringImports {
     /** The properties that Spring reads; null if it cannot read the content. */
     static @Nullable List<Map<String, Property>> parse(Content content) {
         String marked = content.entry().getContent().toStringUtf8();
-        String text = marked.startsWith("\uFEFF") ? marked.substring(1) : marked;
+        String text = FileText.withoutMark(marked);
         BiConsumer<String, Property> none = (property, value) -> {};
         try {
             return switch (ConfigTypes.of(content.entry())) {

@@ -2,6 +2,7 @@ package dev.store.server.configuration.spring;
 
 import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
+import dev.store.api.text.FileText;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.server.configuration.spring.format.Property;
 import dev.store.server.configuration.spring.format.SpringJson;
@@ -48,7 +49,7 @@ record SpringDocument(
 
     private static List<Map<String, Property>> contents(ConfigEntry entry, ResponseBudget budget) {
         String content = entry.getContent().toStringUtf8();
-        String text = content.startsWith("\uFEFF") ? content.substring(1) : content;
+        String text = FileText.withoutMark(content);
         return switch (ConfigTypes.of(entry)) {
             case CONFIG_TYPE_YAML -> yaml(text, budget);
             case CONFIG_TYPE_PROPERTIES -> SpringProperties.read(text, budget::chargeProperty);

@@ -1,9 +1,9 @@
 package dev.store.server.kernel.settings;
 
 import dev.store.api.Limits;
+import dev.store.api.text.FileText;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,9 +16,8 @@ public record RootPassword(String text) {
     /** Reads the file without its byte order mark and its final line break. */
     static RootPassword read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            ByteBuffer bytes = ByteBuffer.wrap(in.readNBytes(2 * Limits.PASSWORD_BYTES_MAX));
-            String content = StandardCharsets.UTF_8.newDecoder().decode(bytes).toString();
-            return new RootPassword(content.replaceAll("\\A\\uFEFF|\\r?\\n\\z", ""));
+            String content = FileText.decodeSecret(in.readNBytes(4 * Limits.PASSWORD_BYTES_MAX));
+            return new RootPassword(content.replaceFirst("\\r?\\n\\z", ""));
         }
     }
 

@@ -2,6 +2,7 @@ package dev.store.server.keys.access;
 
 import com.nimbusds.jose.util.DefaultResourceRetriever;
 import com.nimbusds.jose.util.JSONObjectUtils;
+import dev.store.api.text.FileText;
 import dev.store.api.text.PrintableText;
 import dev.store.api.text.TokenText;
 import dev.store.api.tls.TlsFiles;
@@ -11,7 +12,6 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
 import java.net.URL;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.text.ParseException;
@@ -84,7 +84,7 @@ final class KeyFetcher {
             if (bytes.length > MAX_BYTES) {
                 throw new IOException(file + " has more than " + MAX_BYTES + " bytes");
             }
-            return new String(bytes, StandardCharsets.UTF_8);
+            return FileText.decodeSecret(bytes);
         }
     }
 

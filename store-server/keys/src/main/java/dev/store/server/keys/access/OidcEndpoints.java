@@ -97,7 +97,7 @@ final class OidcEndpoints {
         Path file = client.secretFile().orElseThrow();
         String secret;
         try {
-            secret = KeyFetcher.read(file).replace("\uFEFF", "").strip();
+            secret = KeyFetcher.read(file).strip();
         } catch (IOException e) {
             throw unavailable("its client-secret-file cannot be read: " + FileAccess.readFailure(e));
         }

@@ -3,7 +3,7 @@ package dev.store.server.kernel.settings.parsing;
 import com.google.protobuf.ByteString;
 import dev.store.api.files.FileAccess;
 import dev.store.api.files.InputFiles;
-import dev.store.api.text.Utf8Text;
+import dev.store.api.text.FileText;
 import dev.store.api.text.YamlErrors;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,7 +75,7 @@ public final class SettingsFile {
     }
 
     private static String text(Path file) throws IOException {
-        return Utf8Text.of(ByteString.copyFrom(InputFiles.read(file, MAX_BYTES)));
+        return FileText.decode(ByteString.copyFrom(InputFiles.read(file, MAX_BYTES)));
     }
 
     private static Optional<Node> compose(String label, String text) {

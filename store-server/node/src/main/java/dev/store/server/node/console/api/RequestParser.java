@@ -11,6 +11,7 @@ import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.text.FileText;
 import dev.store.server.kernel.http.JsonErrors;
 import dev.store.server.kernel.json.JsonMappers;
 import java.math.BigDecimal;
@@ -72,8 +73,7 @@ final class RequestParser {
                     .newDecoder()
                     .decode(ByteBuffer.wrap(utf8))
                     .toString();
-            try (JsonParser json = JSON.createParser(
-                    ObjectReadContext.empty(), text.startsWith("\uFEFF") ? text.substring(1) : text)) {
+            try (JsonParser json = JSON.createParser(ObjectReadContext.empty(), FileText.withoutMark(text))) {
                 if (json.nextToken() == null) {
                     return prototype;
                 }
