@@ -37,6 +37,11 @@
       <groupId>com.google.re2j</groupId>
       <artifactId>re2j</artifactId>
     </dependency>
+    <!-- The values of configuration entries. gRPC needs it too. -->
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+    </dependency>
     <!-- The client's default transport. Applications can exclude it to use another. -->
     <dependency>
       <groupId>io.grpc</groupId>

@@ -31,6 +31,7 @@ class ConfigValuesTest {
         assertThat(JsonParser.parse(" {\"a\": [1, -2.5, 1e3, true, null, \"x\\n\\u0041\\\"\"], \"b\": {}} "))
                 .isEqualTo(Map.of("a", Arrays.asList(1L, -2.5, 1000.0, true, null, "x\nA\""), "b", Map.of()));
         assertThat(JsonParser.parse("12345678901234567890")).isEqualTo(new BigInteger("12345678901234567890"));
+        assertThat(JsonParser.parse("1" + "0".repeat(70))).isEqualTo(BigInteger.TEN.pow(70));
         assertThat(JsonParser.parse("[]")).isEqualTo(List.of());
     }
 
@@ -61,7 +62,7 @@ class ConfigValuesTest {
             assertThatThrownBy(() -> JsonParser.parse(bad))
                     .as(bad)
                     .isInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("character")
+                    .hasMessageContaining("invalid at $")
                     .hasMessageContaining("expected: ");
         }
     }
