@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -14,7 +15,7 @@ class FileTextTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void aFileWithAByteOrderMarkReadsLikeOneWithout(String charset) throws IOException {
-        byte[] file = "\uFEFFgrüße: €\r\n".getBytes(charset);
+        byte[] file = "\uFEFFgrüße: €\r\n".getBytes(Charset.forName(charset));
         assertThat(FileText.decode(ByteString.copyFrom(file))).isEqualTo("grüße: €\r\n");
         assertThat(FileText.decodeSecret(file)).isEqualTo("grüße: €\r\n");
     }

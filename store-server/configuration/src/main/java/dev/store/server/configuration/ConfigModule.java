@@ -102,7 +102,6 @@ public final class ConfigModule implements ServerModule {
 
     @Override
     public void open(ServerContext serverContext, Ports ports) {
-        Records records = serverContext.records();
         PublishValidator validator = new PublishValidator(view, rules, serverContext.authorizer());
         KeyManager manager = new KeyManager(serverContext, keyring);
         keys = manager;

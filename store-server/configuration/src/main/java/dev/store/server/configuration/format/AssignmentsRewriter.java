@@ -1,7 +1,7 @@
 package dev.store.server.configuration.format;
 
-import dev.store.api.text.FileText;
 import dev.store.api.format.Assignments;
+import dev.store.api.text.FileText;
 import dev.store.api.v1.ConfigType;
 import java.util.ArrayList;
 import java.util.List;

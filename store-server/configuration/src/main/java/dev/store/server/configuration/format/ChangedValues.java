@@ -1,7 +1,7 @@
 package dev.store.server.configuration.format;
 
-import dev.store.api.text.FileText;
 import dev.store.api.format.ConfigTypes;
+import dev.store.api.text.FileText;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.configuration.request.ConfigRequests;

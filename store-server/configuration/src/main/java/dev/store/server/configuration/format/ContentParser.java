@@ -1,12 +1,12 @@
 package dev.store.server.configuration.format;
 
-import dev.store.api.text.FileText;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.internal.WorkBudget;
+import dev.store.api.text.FileText;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.configuration.request.ConfigRequests;
 import dev.store.server.configuration.request.EntryName;

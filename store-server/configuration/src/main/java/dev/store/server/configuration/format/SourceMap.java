@@ -1,9 +1,9 @@
 package dev.store.server.configuration.format;
 
-import dev.store.api.text.FileText;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.format.Assignments;
+import dev.store.api.text.FileText;
 import dev.store.api.v1.ConfigType;
 import java.util.HashMap;
 import java.util.IdentityHashMap;

@@ -27,7 +27,6 @@ public final class Accounts {
     /** The limit on attempts. Conflicts are rare, because only writes to the same user or role conflict. */
     private static final int ATTEMPTS = 20;
 
-    private final Replica replica;
     private final Reads reads;
     private final Records records;
     private final Passwords passwords = new Passwords();
@@ -37,7 +36,6 @@ public final class Accounts {
     private volatile Supplier<CompletableFuture<?>> enforcementCheck = () -> CompletableFuture.completedFuture(null);
 
     public Accounts(Replica replica, Reads reads, Records records) {
-        this.replica = replica;
         this.reads = reads;
         this.records = records;
         this.logins = new Logins(this, replica);

@@ -1,6 +1,5 @@
 package dev.store.server.mesh.xds.stream;
 
-import java.util.function.BooleanSupplier;
 import dev.store.api.v1.XdsClient;
 import dev.store.server.mesh.xds.resource.ResourceKind;
 import dev.store.server.mesh.xds.resource.ResourceName;
@@ -10,6 +9,7 @@ import dev.store.server.mesh.xds.sidecar.Rejection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
