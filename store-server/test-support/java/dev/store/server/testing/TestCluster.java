@@ -310,7 +310,10 @@ public final class TestCluster implements AutoCloseable {
 
     private void startNode(Node node, Map<String, String> own) throws IOException {
         // Its default HTTP and DNS ports may belong to another node.
-        Map<String, String> flags = new LinkedHashMap<>(Map.of("http.listen", "", "dns.listen", ""));
+        Map<String, String> flags = new LinkedHashMap<>(Map.of("http.listen", ""));
+        if (TestProduct.PRODUCT.catalog().find("dns.listen").isPresent()) {
+            flags.put("dns.listen", "");
+        }
         // Limits how long a leader without a majority waits for a leadership transfer.
         flags.put("node.shutdown-timeout", "2s");
         flags.putAll(settings);

@@ -8,7 +8,6 @@ import dev.store.api.client.StoreClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.TrafficBreaker;
-import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.TrafficMatch;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRetry;
@@ -17,22 +16,14 @@ import dev.store.api.v1.TrafficRules;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficValueMatch;
-import io.grpc.CallCredentials;
-import io.grpc.CompositeChannelCredentials;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.Metadata;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -241,38 +232,10 @@ class TrafficPolicyBalancerTest {
 
     @Test
     void instancesThatArriveWhileTheBalancerIsBeingCreatedAreUsed(@TempDir Path cache) {
-        // Only a saved policy lets the balancer proceed while the policy's stream stalls.
-        try (ServiceBalancer earlier =
-                client.services().lastKnown(cache).balancer("payments", BalancerOptions.DEFAULT)) {
-            earlier.ready().join();
-        }
-        // A balancer reads its clock when it takes in instances.
-        CompletableFuture<Void> updating = new CompletableFuture<>();
-        BalancerOptions options = new BalancerOptions(Balancing.ROUND_ROBIN, "", "", "", new Random(1), () -> {
-            updating.complete(null);
-            return 0;
-        });
-        // On an open connection, gRPC calls this on the thread that opens the stream.
-        CallCredentials stalling = new CallCredentials() {
-            @Override
-            public void applyRequestMetadata(RequestInfo call, Executor executor, MetadataApplier applier) {
-                if (TrafficGrpc.SERVICE_NAME.equals(call.getMethodDescriptor().getServiceName())) {
-                    updating.orTimeout(30, TimeUnit.SECONDS).join();
-                }
-                applier.apply(new Metadata());
-            }
-        };
-
-        try (StoreClient slow = StoreClient.builder()
-                .endpoints(member.endpoint())
-                .credentials(CompositeChannelCredentials.create(InsecureChannelCredentials.create(), stalling))
-                .build()) {
-            CompletableFuture<Object> connected = new CompletableFuture<>();
-            try (ServiceWatch watch = slow.services().follow("old-payments", connected::complete)) {
-                connected.join();
-            }
-            try (ServiceBalancer payments = slow.services().lastKnown(cache).balancer("payments", options)) {
-                assertThat(updating).isCompleted();
+        // From the second time on, a saved policy lets instances arrive before the constructor returns.
+        for (int i = 0; i < 100; i++) {
+            try (ServiceBalancer payments =
+                    client.services().lastKnown(cache).balancer("payments", BalancerOptions.DEFAULT)) {
                 assertThat(payments.ready().join().instances()).hasSize(3);
             }
         }

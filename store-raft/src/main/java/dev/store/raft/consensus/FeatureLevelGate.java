@@ -1,8 +1,8 @@
 package dev.store.raft.consensus;
 
 import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.raft.keyspace.Keyspace;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntSupplier;
 
 /**
  * Keeps a member unready, and refuses its writes, until it has applied an entry of {@link FeatureLevel#MINIMUM}. The services assume
@@ -12,7 +12,7 @@ import java.util.function.IntSupplier;
 final class FeatureLevelGate {
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private final IntSupplier level;
+    private final KeyspaceHolder holder;
     private final Runnable proposeNoOp;
     private volatile boolean open;
 
@@ -20,16 +20,17 @@ final class FeatureLevelGate {
     private long proposedAtNanos = System.nanoTime();
 
     /** @param proposeNoOp asks the leader for an entry, because a level takes effect only with one */
-    FeatureLevelGate(IntSupplier level, Runnable proposeNoOp) {
-        this.level = level;
+    FeatureLevelGate(KeyspaceHolder holder, Runnable proposeNoOp) {
+        this.holder = holder;
         this.proposeNoOp = proposeNoOp;
     }
 
     boolean isOpen() {
-        if (!open && level.getAsInt() >= FeatureLevel.MINIMUM) {
+        if (!open && holder.with(Keyspace::featureLevel) >= FeatureLevel.MINIMUM) {
             open = true;
         }
-        return open;
+        // A new cluster's first write sets its level. A no-op would count as a write, and cost a late founder its id.
+        return open || holder.with(state -> state.revision() == 0 && state.wallTimeMs() == 0);
     }
 
     /** Called periodically while the member keeps up with a leader. An idle cluster of 0.4.0 may not have written its level yet. */
@@ -42,7 +43,7 @@ final class FeatureLevelGate {
 
     /** Why the gate is closed. */
     String problem() {
-        return "feature level: " + level.getAsInt() + " (expected: at least " + FeatureLevel.MINIMUM
+        return "feature level: " + holder.with(Keyspace::featureLevel) + " (expected: at least " + FeatureLevel.MINIMUM
                 + "); if this lasts, upgrade all members to 0.4.0 without cluster.max-feature-level first, or stop all members and then upgrade them";
     }
 }

@@ -353,8 +353,13 @@ public final class RatisReplica implements Replica {
 
     @Override
     public CompletableFuture<SnapshotFile> writeSnapshot(Path file) {
-        // Ratis takes no snapshot at index 0. A new cluster leaves it with the entry that sets its feature level.
-        return core.applied.awaitIndex(1, timeout).thenCompose(applied -> core.housekeeping.writeSnapshot(file));
+        if (core.applied.index() > 0) {
+            return core.housekeeping.writeSnapshot(file);
+        }
+        // Ratis takes no snapshot at index 0, which is where a cluster stays until its first write.
+        return send(ReplicaCore.noOp(), timeout)
+                .thenCompose(result -> core.applied.awaitIndex(1, timeout))
+                .thenCompose(applied -> core.housekeeping.writeSnapshot(file));
     }
 
     @Override
@@ -388,7 +393,7 @@ public final class RatisReplica implements Replica {
     }
 
     /** The replica's internal components. */
-    public ReplicaCore core() {
+    ReplicaCore core() {
         return core;
     }
 }

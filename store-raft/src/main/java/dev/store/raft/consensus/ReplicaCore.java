@@ -114,7 +114,7 @@ final class ReplicaCore {
                 dependencies.clock(),
                 () -> holder.with(Keyspace::incarnation).clusterId());
         this.levels = new FeatureLevelNegotiator(leadership, holder, raft, options.maxFeatureLevel());
-        this.gate = new FeatureLevelGate(() -> holder.with(Keyspace::featureLevel), this::proposeNoOp);
+        this.gate = new FeatureLevelGate(holder, this::proposeNoOp);
         this.proposer = newProposer(name);
         this.membership = new Membership(
                 raft, appenders, new VoterProbe(raft.endpoints(), raft.self()), options.timings(), this::appendNoOp);

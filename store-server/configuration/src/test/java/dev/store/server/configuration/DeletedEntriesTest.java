@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
 import dev.store.api.v1.ConfigEndGrayRequest;
@@ -35,9 +36,15 @@ import dev.store.api.v1.Quota;
 import dev.store.api.v1.QuotasGrpc;
 import dev.store.api.v1.SetQuotaRequest;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.configuration.request.EntryName;
 import dev.store.server.configuration.retention.RetentionJob;
 import dev.store.server.configuration.retention.RetentionSweep;
+import dev.store.server.configuration.state.DeletedEntries;
+import dev.store.server.configuration.state.EntryVersion;
 import dev.store.server.kernel.quota.Namespaces;
+import dev.store.server.kernel.records.RecordCommand;
 import dev.store.server.kernel.records.TrustedClock;
 import dev.store.server.testing.ConfigCalls;
 import dev.store.server.testing.OneNode;
@@ -45,7 +52,6 @@ import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -312,29 +318,39 @@ class DeletedEntriesTest extends OneNode {
     @Test
     @Tag("full")
     void anUpgradeFreesTheQuotaOfEarlierDeletionsAndKeepsTheirHistory(@TempDir Path directory) throws IOException {
-        Map<String, String> settings = new HashMap<>(Map.of("cluster.max-feature-level", "10"));
-        try (TestCluster cluster = TestCluster.start(directory, 1, settings)) {
+        try (TestCluster cluster = TestCluster.start(directory, 1, Map.of())) {
             node = cluster.node(0);
             quota(Quota.newBuilder().setKeys(100));
-            publishAndDelete(ENTRY);
-            publishAndDelete(ENTRY);
-            long revision = node.revision();
-            sweepAfterDays(400);
-            refused(ErrorCode.UNIMPLEMENTED, () -> config(node).purge(purge().build()));
-            assertThat(node.revision()).isEqualTo(revision);
-            assertThat(used().get(0)).isEqualTo(5);
+            publish(ENTRY);
+            // A deletion below feature level 11, which does not set `expires`.
+            EntryName name = EntryName.of(namespace, key(ENTRY));
+            node.server()
+                    .replica()
+                    .propose(RecordCommand.by(DeletedEntries.JOB.in(namespace))
+                            .put(
+                                    name.versionKey(2),
+                                    EntryVersion.record(ConfigEntry.newBuilder()
+                                            .setCause(ConfigCause.CONFIG_CAUSE_DELETE)
+                                            .build()))
+                            .put(
+                                    name.key(RecordKind.CONFIG),
+                                    ConfigRecord.newBuilder()
+                                            .setLastVersion(2)
+                                            .setNewestVersion(2)
+                                            .setFirstKept(1)
+                                            .setDeleted(true)
+                                            .build())
+                            .build())
+                    .join();
+            assertThat(used().get(0)).isEqualTo(3);
 
-            node.stop();
-            settings.clear();
-            cluster.restart(node);
-            cluster.awaitReady();
             publishAndDelete("g/later");
             sweepAfterDays(400);
             sweepAfterDays(400);
 
             assertThat(used()).containsExactly(0L, 0L);
             assertThat(listWithDeleted()).containsExactly("a");
-            assertThat(history(ENTRY)).containsExactly(4L, 3L, 2L, 1L);
+            assertThat(history(ENTRY)).containsExactly(2L, 1L);
         }
     }
 

@@ -40,7 +40,7 @@ class GuaranteesDocTest {
 
     private static Optional<Path> source(String fileName) throws IOException {
         List<Path> directories = new ArrayList<>();
-        for (String parent : List.of("", "clients", "tests")) {
+        for (String parent : List.of("", "clients", "tests", "store-server", "store-server/adapters")) {
             try (Stream<Path> modules = Files.list(MarkdownTable.root().resolve(parent))) {
                 modules.map(module -> module.resolve("src/test/java"))
                         .filter(Files::isDirectory)

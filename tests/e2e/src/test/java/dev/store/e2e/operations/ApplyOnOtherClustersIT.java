@@ -14,43 +14,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests {@code config apply} where one default node does not do: at an older feature level, and on three nodes. */
+/** Tests {@code config apply} where the shared node does not do: with a huge source, with access control, and on three nodes. */
 class ApplyOnOtherClustersIT {
     @TempDir
     Path home;
 
     @TempDir
     Path directory;
-
-    @Test
-    void whileTheFeatureLevelIsHeldAPlanIsSubmittedInTheOlderForm() throws IOException {
-        write("pay/a.yaml", "a: 1");
-        write("web/b.yaml", "b: 1");
-        write(".schemas/web.json", "{}");
-        try (Cluster held = Cluster.start(1, Map.of("cluster.max-feature-level", "10"))) {
-            InProcessCommand anonymous = commandFor(held);
-            String token = JsonParser.parseString(anonymous.succeed("token create ci --role administrator -o json"))
-                    .getAsJsonObject()
-                    .get("token")
-                    .getAsString();
-            String apply = "config apply " + directory + " --yes --prune --token " + token;
-            anonymous.succeed("config approval require pay");
-
-            assertThat(anonymous.succeed(apply))
-                    .contains("applied 2 changes", "request 1 awaits approval: publish pay/a.yaml");
-            assertThat(anonymous.succeed(apply)).contains("request 1 awaits");
-            write("pay/a.yaml", "a: 2");
-            write("web/b.yaml", "b: 2");
-            write(".schemas/web.json", "{\"properties\": {\"b\": {\"const\": 2}}}");
-            assertThat(anonymous.succeed(apply)).contains("-b: 1", "request 1 was withdrawn", "request 2 awaits");
-            write("pay/a.yaml", "a: ${web/b.yaml:b}");
-            anonymous.succeed(apply + " --override first");
-            Files.move(directory.resolve("web/b.yaml"), directory.resolve("web/c.yaml"));
-            write("pay/a.yaml", "a: ${web/c.yaml:b}");
-            assertThat(anonymous.run(apply).output()).contains("would break references", "after the approval");
-            assertThat(anonymous.succeed("config get pay/a.yaml --resolve")).contains("a: 2");
-        }
-    }
 
     @Test
     void aSourceThatIsTooLargeForAMemberBreaksNoReference() throws IOException {

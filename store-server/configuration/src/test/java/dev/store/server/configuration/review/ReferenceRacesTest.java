@@ -43,13 +43,11 @@ class ReferenceRacesTest {
             throws Exception {
         try (TestCluster cluster = TestCluster.start(directory, 3, Map.of())) {
             publish(cluster.leader(), text("pay/root", "${shared/middle}"));
-            TestCluster.awaitServed(
-                    "the feature level",
-                    () -> ReviewGrpc.newBlockingStub(cluster.leader().channel())
-                            .setRule(ReviewRuleRequest.newBuilder()
-                                    .setGroup("pay")
-                                    .setWithReferences(true)
-                                    .build()));
+            var _ = ReviewGrpc.newBlockingStub(cluster.leader().channel())
+                    .setRule(ReviewRuleRequest.newBuilder()
+                            .setGroup("pay")
+                            .setWithReferences(true)
+                            .build());
 
             for (int round = 0; round < 40; round++) {
                 String target = "free/target" + round;

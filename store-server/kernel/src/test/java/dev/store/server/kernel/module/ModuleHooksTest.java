@@ -41,7 +41,7 @@ class ModuleHooksTest {
     }
 
     private StoreServer start(Path directory, boolean join) throws IOException {
-        Map<String, String> flags = new HashMap<>(Map.of("http.listen", "", "dns.listen", ""));
+        Map<String, String> flags = new HashMap<>(Map.of("http.listen", ""));
         flags.put("node.data", directory.toString());
         flags.put("client.listen", "127.0.0.1:" + TestCluster.freePort());
         flags.put("raft.listen", "127.0.0.1:" + TestCluster.freePort());

@@ -70,7 +70,7 @@ class IdleClusterTest {
     private static void electFirstLeader(TestCluster cluster) {
         List<RaftServer.Division> members = cluster.nodes().stream()
                 .map(node -> RatisInternals.call(node.server().replica(), "core"))
-                .map(core -> ((RaftPort) RatisInternals.call(core, "raft")).division())
+                .map(core -> ((RaftPort) RatisInternals.read(core, core.getClass(), "raft")).division())
                 .toList();
         long start = System.nanoTime();
         AtomicLong fired = new AtomicLong();

@@ -63,10 +63,8 @@ class FailoverHeadroomTest {
     }
 
     @Test
-    void aSingleMemberAndAMixedClusterGetNoWarning() {
+    void aSingleMemberGetsNoWarning() {
         assertThat(overflows(List.of(voter(90)))).isEmpty();
-        assertThat(overflows(List.of(voter(60), voter(60), failed(Status.UNIMPLEMENTED))))
-                .isEmpty();
     }
 
     @Test

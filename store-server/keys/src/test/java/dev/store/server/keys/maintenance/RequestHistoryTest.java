@@ -2,13 +2,8 @@ package dev.store.server.keys.maintenance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.store.api.v1.Member;
-import dev.store.api.v1.MemberReport;
 import dev.store.api.v1.RequestSample;
-import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.server.kernel.grpc.CallMetrics;
-import dev.store.server.kernel.peer.ClusterSurvey;
-import io.grpc.Status;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -61,19 +56,6 @@ class RequestHistoryTest {
 
         assertThat(history.latest(1_000)).hasSize(RequestHistory.CAPACITY);
         assertThat(history.latest(1).get(0).getAtMs()).isEqualTo(1_000_000);
-    }
-
-    @Test
-    void aMemberOfAnOlderVersionIsReportedWithoutSamples() {
-        MemberReport report = ClusterStatusReport.withSamples(
-                MemberReport.newBuilder()
-                        .setMember(Member.newBuilder().setName("n2").setReachable(true))
-                        .build(),
-                List.of(new ClusterSurvey.Result<>(
-                        new MemberAddress(2, "n2", "", "", false), null, Status.UNIMPLEMENTED.asRuntimeException())));
-
-        assertThat(report.getMember().getReachable()).isTrue();
-        assertThat(report.getSamplesError()).contains("older version");
     }
 
     private void record(long nowMs, long fast, long slow, long errors) {

@@ -48,8 +48,6 @@ class LaggingViewsTest {
         Map<String, String> flags = Map.of(
                 "http.listen",
                 "",
-                "dns.listen",
-                "",
                 "peer.read-timeout",
                 "1m",
                 "node.data",

@@ -9,6 +9,7 @@ import dev.store.server.discovery.directory.ConsulSettings;
 import dev.store.server.discovery.request.ChecksSettings;
 import dev.store.server.dns.DnsSettings;
 import dev.store.server.kernel.settings.parsing.SettingType;
+import dev.store.server.kernel.settings.parsing.SettingValues;
 import dev.store.server.keys.audit.AuditSettings;
 import dev.store.server.node.console.ConsoleSettings;
 import dev.store.server.testing.TestProduct;
@@ -387,8 +388,10 @@ public class SettingsLoaderTest {
     void whatIsLeftEmptyOrCommentedOutSetsNothing(String text) throws IOException {
         Path file = file(text);
 
-        assertThat(TestProduct.PRODUCT.settings(new SettingsSources(file, Map.of(), Map.of())))
-                .isEqualTo(load(Map.of(), Map.of()));
+        SettingValues values = TestProduct.PRODUCT
+                .settings(new SettingsSources(file, Map.of(), Map.of()))
+                .values();
+        assertThat(values.catalog().settings()).isNotEmpty().noneMatch(values::isSet);
     }
 
     @Test

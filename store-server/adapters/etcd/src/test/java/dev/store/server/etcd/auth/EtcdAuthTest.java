@@ -42,7 +42,6 @@ import dev.store.server.etcd.v3.LeaseRevokeRequest;
 import dev.store.server.etcd.v3.LeaseTimeToLiveRequest;
 import dev.store.server.etcd.v3.Permission;
 import dev.store.server.etcd.v3.WatchCreateRequest;
-import dev.store.server.testing.TestCluster;
 import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -66,8 +65,7 @@ class EtcdAuthTest extends OneEtcdNode {
                 .userList(AuthUserListRequest.getDefaultInstance())
                 .getUsersList()
                 .contains("root")) {
-            // The feature level that allows users is reached shortly after the start.
-            TestCluster.awaitServed("the first user", () -> addUser("root"));
+            addUser("root");
             etcd.auth().roleAdd(AuthRoleAddRequest.newBuilder().setName("root").build());
             etcd.auth().userGrantRole(grant("root", "root"));
         }

@@ -58,8 +58,6 @@ class LargeWriteTest {
                         TxnOp.newBuilder().setPut(Put.newBuilder().setKey(key).setKeepValue(true)));
             }
 
-            // The limit applies from the log entry that raises the feature level, about a second after the start.
-            TestCluster.await("the write limit applies", () -> refusal(etcd, keep.build()) != null);
             StatusRuntimeException refused = refusal(etcd, keep.build());
             assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
             assertThat(refused.getStatus().getDescription())
