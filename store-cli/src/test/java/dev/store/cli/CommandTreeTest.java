@@ -90,7 +90,7 @@ class CommandTreeTest {
 
         assertThat(help)
                 .containsSubsequence(
-                        "Keys:", "  get ", "  del, delete ", "Configuration:", "  config ", "Security:", "  login ");
+                        "Keys:", "  get ", "  del ", "Configuration:", "  config ", "Security:", "  login ");
         assertThat(CommandTree.build(new CommandRun().context())
                         .getSubcommands()
                         .values())

@@ -223,12 +223,14 @@ class CommandsTest {
 
     @Test
     void delNeedsAllForEveryKey() throws IOException {
-        try (ScriptedMember member = ScriptedMember.start(unary(
-                KVGrpc.getDeleteMethod(),
-                q -> DeleteResponse.newBuilder()
-                        .setHeader(HEADER)
-                        .setResult(DeleteResult.newBuilder().setDeleted(2))
-                        .build()))) {
+        try (ScriptedMember member = ScriptedMember.start(
+                unary(KVGrpc.getRangeMethod(), q -> RangeResponse.getDefaultInstance()),
+                unary(
+                        KVGrpc.getDeleteMethod(),
+                        q -> DeleteResponse.newBuilder()
+                                .setHeader(HEADER)
+                                .setResult(DeleteResult.newBuilder().setDeleted(2))
+                                .build()))) {
             assertThat(CommandRun.against(member.endpoint()).run("del").exitCode())
                     .isEqualTo(ExitCode.USAGE);
             assertThat(CommandRun.against(member.endpoint())
@@ -239,7 +241,7 @@ class CommandsTest {
 
             assertThat(CommandRun.against(member.endpoint()).run("del", "--all").out())
                     .isEqualTo("deleted 2 keys, revision 42\n");
-            assertThat(((DeleteRequest) member.requests().get(0))
+            assertThat(((DeleteRequest) member.requests().getLast())
                             .getDelete()
                             .getKeys()
                             .getPrefix())

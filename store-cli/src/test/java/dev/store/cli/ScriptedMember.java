@@ -3,6 +3,14 @@ package dev.store.cli;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigApplyResponse;
+import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.api.v1.SubscribeResponse;
+import dev.store.api.v1.SubscriptionError;
+import dev.store.api.v1.SubscriptionUpdate;
+import dev.store.api.v1.SubscriptionsGrpc;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -137,6 +145,39 @@ public final class ScriptedMember implements AutoCloseable {
     public static <Q, R> Stub<Q, R> failing(MethodDescriptor<Q, R> method, ErrorCode code, String message) {
         return new Stub<>(
                 method, (request, observer) -> observer.onError(GrpcErrors.toGrpc(new StoreException(code, message))));
+    }
+
+    /** Starts a member that refuses to plan, so that a command plans by itself. The function handles both kinds of write. */
+    public static ScriptedMember publishing(Function<ConfigPublishRequest, ConfigPublishResponse> publish)
+            throws IOException {
+        return start(
+                failing(ConfigGrpc.getPlanMethod(), ErrorCode.RESULT_TOO_LARGE, "too large"),
+                unary(ConfigGrpc.getPublishMethod(), publish),
+                unary(
+                        ConfigGrpc.getApplyMethod(),
+                        request -> ConfigApplyResponse.newBuilder()
+                                .addAllOutcomes(publish.apply(ConfigPublishRequest.newBuilder()
+                                                .addAllDrafts(request.getDraftsList())
+                                                .build())
+                                        .getOutcomesList())
+                                .build()));
+    }
+
+    /** Responds to each new subscription with these updates. */
+    public static Stub<?, ?> subscriptions(List<SubscriptionUpdate.Builder> updates) {
+        return new Stub<>(
+                SubscriptionsGrpc.getSubscribeMethod(),
+                (request, observer) -> request.getCommandsList().stream()
+                        .filter(command -> command.hasServices() || command.hasConfig())
+                        .forEach(command -> updates.forEach(update -> observer.onNext(SubscribeResponse.newBuilder()
+                                .addUpdates(update.setId(command.getId()))
+                                .build()))));
+    }
+
+    /** Ends each new subscription with this error. */
+    public static Stub<?, ?> failingSubscriptions(ErrorCode code, String message) {
+        return subscriptions(List.of(SubscriptionUpdate.newBuilder()
+                .setError(SubscriptionError.newBuilder().setReason(code.name()).setMessage(message))));
     }
 
     /** Accepts each request and never responds. */

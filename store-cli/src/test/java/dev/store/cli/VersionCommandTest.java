@@ -36,21 +36,21 @@ class VersionCommandTest {
     @Test
     void aMixedClusterShowsTheCommitsThatItsMembersReport() throws IOException {
         try (ScriptedMember upgraded = member("0.2.0", "0123456789ab");
-                ScriptedMember old = member("0.1.0-SNAPSHOT", "")) {
+                ScriptedMember old = member("0.1.0-SNAPSHOT", "unknown")) {
             String endpoints = upgraded.endpoint() + "," + old.endpoint();
 
             assertThat(output(endpoints, "version").lines())
                     .endsWith(
                             "member " + upgraded.endpoint() + " 0.2.0 commit 0123456789ab",
-                            "member " + old.endpoint() + " 0.1.0-SNAPSHOT");
+                            "member " + old.endpoint() + " 0.1.0-SNAPSHOT commit unknown");
             assertThat(output(endpoints, "status"))
                     .containsPattern("VERSION +COMMIT")
                     .containsPattern("0.2.0 +0123456789ab")
-                    .containsPattern("0.1.0-SNAPSHOT +-");
+                    .containsPattern("0.1.0-SNAPSHOT +unknown");
             for (String command : new String[] {"version", "status"}) {
                 assertThat(output(endpoints, command, "-o", "json"))
                         .contains("\"version\":\"0.2.0\",\"commit\":\"0123456789ab\"")
-                        .contains("\"version\":\"0.1.0-SNAPSHOT\",\"commit\":\"\"");
+                        .contains("\"version\":\"0.1.0-SNAPSHOT\",\"commit\":\"unknown\"");
             }
         }
     }

@@ -112,7 +112,7 @@ final class ConfigImport extends CallCommand {
      * The validated writes of an import.
      *
      * @param outcomes the expected effect on each entry
-     * @param plan empty for members of an earlier version, whose writes also hold the unchanged entries
+     * @param plan empty if the source is too large for the members; the writes then also hold the unchanged entries
      */
     private record Releases(
             List<ReviewChange> writes, List<ConfigOutcome> outcomes, long revision, Optional<ChangePlan> plan) {}

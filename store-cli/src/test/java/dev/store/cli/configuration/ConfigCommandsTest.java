@@ -369,8 +369,8 @@ class ConfigCommandsTest {
 
     @Test
     void watchWithoutPermissionFailsAtOnce() throws IOException {
-        try (ScriptedMember member = ScriptedMember.start(
-                ScriptedMember.failing(ConfigGrpc.getSubscribeMethod(), ErrorCode.PERMISSION_DENIED, "no role"))) {
+        try (ScriptedMember member =
+                ScriptedMember.start(ScriptedMember.failingSubscriptions(ErrorCode.PERMISSION_DENIED, "no role"))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("config", "watch");
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.DENIED);

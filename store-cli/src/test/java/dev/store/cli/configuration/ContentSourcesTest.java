@@ -1,10 +1,8 @@
 package dev.store.cli.configuration;
 
-import static dev.store.cli.ScriptedMember.unary;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
@@ -41,7 +39,7 @@ class ContentSourcesTest {
 
     @Test
     void contentIsTheSameFromArgumentFilePipeAndDirectory() throws Exception {
-        try (ScriptedMember member = ScriptedMember.start(unary(ConfigGrpc.getPublishMethod(), this::publish))) {
+        try (ScriptedMember member = ScriptedMember.publishing(this::publish)) {
             CommandRun store = CommandRun.against(member.endpoint());
             for (String content : CONTENTS) {
                 Path file = Files.createDirectories(directory.resolve("g")).resolve("n.yaml");

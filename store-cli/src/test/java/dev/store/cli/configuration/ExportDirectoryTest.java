@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
@@ -54,7 +55,7 @@ class ExportDirectoryTest {
     /** Starts a member that accepts this many releases, including dry runs, and rejects the next one. */
     private static ScriptedMember publishing(int releases) throws IOException {
         AtomicInteger left = new AtomicInteger(releases);
-        return ScriptedMember.start(unary(ConfigGrpc.getPublishMethod(), request -> {
+        return ScriptedMember.publishing(request -> {
             if (left.getAndDecrement() == 0) {
                 throw new StoreException(ErrorCode.GRAY_ACTIVE, "entry: g/e9 has a gray release");
             }
@@ -66,7 +67,7 @@ class ExportDirectoryTest {
                             .setVersion(3)
                             .setChanged(true)));
             return response.build();
-        }));
+        });
     }
 
     private CommandRun export(String into, String group, ConfigEntry... entries) throws IOException {
@@ -195,7 +196,9 @@ class ExportDirectoryTest {
             CommandRun run = CommandRun.against(member.endpoint())
                     .run("config", "import", directory.resolve("in").toString());
 
-            assertThat(run.err().lines()).hasSize(5);
+            assertThat(run.err().lines())
+                    .filteredOn(line -> !line.contains("too large"))
+                    .hasSize(5);
             assertThat(run.err()).contains("in/top.yaml", "in/pay/.env", "in/pay/eu", "in/linked", "pay/new");
             assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
         }
@@ -279,11 +282,12 @@ class ExportDirectoryTest {
             assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
             assertThat(run.err()).contains("2 releases");
             assertThat(member.requests())
-                    .extracting(request -> ((ConfigPublishRequest) request).getDryRun())
-                    .containsExactly(true, true, false, false);
-            assertThat(member.requests())
-                    .extracting(request -> ((ConfigPublishRequest) request).getDraftsCount())
-                    .containsExactly(64, 1, 64, 1);
+                    .extracting(request -> switch (request) {
+                        case ConfigPublishRequest check when check.getDryRun() -> "check " + check.getDraftsCount();
+                        case ConfigApplyRequest write -> "write " + write.getDraftsCount();
+                        default -> "plan";
+                    })
+                    .containsExactly("plan", "check 64", "check 1", "write 64", "write 1");
         }
     }
 

@@ -135,13 +135,6 @@ class ChecklistTest {
     }
 
     @Test
-    void aLeaderOfAnEarlierVersionStopsTheBackup() {
-        status.setRole(MemberRole.MEMBER_ROLE_LEADER).clearFeatureLevel();
-
-        assertThat(check()).contains("n1: the leader's version saves no continuous backup");
-    }
-
-    @Test
     void aBackupIsOkOnlyWithRecentChecks() {
         assertThat(check()).contains("backups: ok\n  n1: reached the leader's target with the same keys at 1970");
         details.setNowMs(200_000);

@@ -16,7 +16,7 @@ class FileTemplateTest {
 
     @Test
     void valuesAndLineEndsAreWrittenAsTheyAre() throws IOException {
-        assertThat(render("\uFEFF${port} ${on} ${text}\r\n$host #{x}")).isEqualTo("8080 true <hunter2&>\r\n$host #{x}");
+        assertThat(render("${port} ${on} ${text}\r\n$host #{x}")).isEqualTo("8080 true <hunter2&>\r\n$host #{x}");
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.store.cli.services;
 
-import static dev.store.cli.ScriptedMember.stream;
 import static dev.store.cli.ScriptedMember.unary;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -28,6 +27,7 @@ import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.SetPolicyRequest;
 import dev.store.api.v1.SetPolicyResponse;
+import dev.store.api.v1.SubscriptionUpdate;
 import dev.store.api.v1.UpdateCheckRequest;
 import dev.store.api.v1.UpdateCheckResponse;
 import dev.store.api.v1.UpdateInstanceRequest;
@@ -415,7 +415,9 @@ class ServiceCommandsTest {
                         .setRevision(41)
                         .setComplete(true)
                         .build());
-        try (ScriptedMember member = ScriptedMember.start(stream(DiscoveryGrpc.getWatchServicesMethod(), script))) {
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.subscriptions(script.stream()
+                .map(response -> SubscriptionUpdate.newBuilder().setServices(response))
+                .toList()))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("service", "watch", "pay", "--limit", "1");
 
             assertThat(run.out()).isEqualTo("+ pay/h1/1 at 10.0.0.7  passing\n");
@@ -425,9 +427,8 @@ class ServiceCommandsTest {
 
     @Test
     void watchExitsOnAPermanentError() throws IOException {
-        try (ScriptedMember member = ScriptedMember.start(unary(DiscoveryGrpc.getWatchServicesMethod(), request -> {
-            throw new StoreException(ErrorCode.INVALID_ARGUMENT, "service: \"bad name\"");
-        }))) {
+        try (ScriptedMember member = ScriptedMember.start(
+                ScriptedMember.failingSubscriptions(ErrorCode.INVALID_ARGUMENT, "service: \"bad name\""))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("service", "watch", "bad name");
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.USAGE);
@@ -437,8 +438,8 @@ class ServiceCommandsTest {
 
     @Test
     void watchWithoutPermissionFailsAtOnce() throws IOException {
-        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.failing(
-                DiscoveryGrpc.getWatchServicesMethod(), ErrorCode.PERMISSION_DENIED, "no role"))) {
+        try (ScriptedMember member =
+                ScriptedMember.start(ScriptedMember.failingSubscriptions(ErrorCode.PERMISSION_DENIED, "no role"))) {
             CommandRun run = CommandRun.against(member.endpoint()).run("service", "watch", "pay");
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.DENIED);

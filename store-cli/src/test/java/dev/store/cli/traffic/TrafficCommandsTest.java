@@ -192,6 +192,7 @@ class TrafficCommandsTest {
                                         ConfigEntry.newBuilder().setVersion(4).setGray(true))
                                 .addVersions(ConfigEntry.newBuilder().setVersion(3))
                                 .build()),
+                unary(TrafficGrpc.getSubscribersMethod(), request -> TrafficSubscribersResponse.getDefaultInstance()),
                 unary(
                         ConfigGrpc.getRollbackMethod(),
                         request -> ConfigPublishResponse.newBuilder()
