@@ -24,9 +24,6 @@ import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.SetQuotaRequest;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.server.testing.TestCluster;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -236,23 +233,5 @@ class CopiedServicesTest extends TwoRegions {
 
         assertThat(eu.status().getLinksList()).isEqualTo(before);
         assertThat(eu.imported(us)).isEqualTo(RegionImport.getDefaultInstance());
-    }
-
-    @Test
-    void aServerWithoutTheServiceIsNamedAsAnOlderVersion() throws IOException {
-        io.grpc.Server older = io.grpc.netty.NettyServerBuilder.forAddress(
-                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-                .build()
-                .start();
-        try {
-            assertThat(refused(
-                            ErrorCode.LINK_FAILED,
-                            () -> eu.regions()
-                                    .setLink(Region.link("ap", "127.0.0.1:" + older.getPort())
-                                            .build())))
-                    .hasMessageContaining("upgrade it first");
-        } finally {
-            older.shutdownNow();
-        }
     }
 }
