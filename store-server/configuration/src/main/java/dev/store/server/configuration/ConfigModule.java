@@ -188,6 +188,10 @@ public final class ConfigModule implements ServerModule {
                         openPlans(serverContext, context)));
         ports.grpc().addInternal(rolloutStatus);
         ports.grpc().add(new ReviewService(context));
+        addTopic(ports, subscribers);
+    }
+
+    private static void addTopic(Ports ports, SubscriberContext subscribers) {
         // A multiplexed stream is stopped as a whole, by its own module.
         ports.topics()
                 .add(

@@ -172,17 +172,7 @@ public class SettingsLoaderTest {
                 new DnsSettings(Optional.of(new Endpoint("0.0.0.0", 9)), true, Duration.ofSeconds(5)),
                 new ConsulSettings(Optional.of("eu-1")),
                 new RaftSettings(new Endpoint("::1", 2), raft, Duration.ofMillis(300), Duration.ofMillis(600), "12@34"),
-                new TlsSettings(
-                        TlsMode.PREFER,
-                        Optional.of(Path.of("/etc/store/a.crt")),
-                        Optional.of(Path.of("/etc/store/a.key")),
-                        Optional.of(Path.of("/etc/store/ca.crt")),
-                        Optional.of(Path.of("/etc/store/ca.crl")),
-                        ClientCertificates.REQUIRE,
-                        Optional.empty(),
-                        "{name}.store.example",
-                        TlsProvider.JDK,
-                        ProxyTlsSettings.defaults(false)),
+                tlsOfTheWholeFile(),
                 new ClusterSettings(
                         "c",
                         UUID.fromString("6ba7b810-9dad-41d1-80b4-00c04fd430c8"),
@@ -479,5 +469,19 @@ public class SettingsLoaderTest {
 
     private Path file(String text) throws IOException {
         return Files.writeString(directory.resolve("store.yaml"), text);
+    }
+
+    private static TlsSettings tlsOfTheWholeFile() {
+        return new TlsSettings(
+                TlsMode.PREFER,
+                Optional.of(Path.of("/etc/store/a.crt")),
+                Optional.of(Path.of("/etc/store/a.key")),
+                Optional.of(Path.of("/etc/store/ca.crt")),
+                Optional.of(Path.of("/etc/store/ca.crl")),
+                ClientCertificates.REQUIRE,
+                Optional.empty(),
+                "{name}.store.example",
+                TlsProvider.JDK,
+                ProxyTlsSettings.defaults(false));
     }
 }
