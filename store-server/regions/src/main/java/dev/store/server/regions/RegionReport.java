@@ -22,7 +22,7 @@ import dev.store.server.discovery.regions.RegionNames;
 import dev.store.server.kernel.grpc.UnaryResponses;
 import dev.store.server.kernel.metrics.MetricsCollector;
 import dev.store.server.kernel.peer.ClusterSurvey;
-import dev.store.server.regions.peer.v1.RegionPeerGrpc;
+import dev.store.server.peer.v1.RegionPeerGrpc;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.Comparator;

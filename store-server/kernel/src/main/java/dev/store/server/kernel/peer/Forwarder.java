@@ -1,7 +1,7 @@
 package dev.store.server.kernel.peer;
 
-import dev.store.server.kernel.peer.v1.Outcome;
-import dev.store.server.kernel.peer.v1.Request;
+import dev.store.server.peer.v1.Outcome;
+import dev.store.server.peer.v1.Request;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

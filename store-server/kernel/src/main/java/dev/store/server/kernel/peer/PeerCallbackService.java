@@ -1,8 +1,8 @@
 package dev.store.server.kernel.peer;
 
-import dev.store.server.kernel.peer.v1.VouchRequest;
-import dev.store.server.kernel.peer.v1.VouchResponse;
-import dev.store.server.kernel.peer.v1.VoucherGrpc;
+import dev.store.server.peer.v1.VouchRequest;
+import dev.store.server.peer.v1.VouchResponse;
+import dev.store.server.peer.v1.VoucherGrpc;
 import io.grpc.stub.StreamObserver;
 
 /** Serves the callback of {@link PeerCallbackAuthenticator}: tells another member whether a secret is this member's. */

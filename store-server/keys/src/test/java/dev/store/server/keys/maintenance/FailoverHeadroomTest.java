@@ -6,7 +6,7 @@ import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.StatusRequest;
 import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.server.kernel.peer.ClusterSurvey.Result;
-import dev.store.server.keys.peer.v1.LocalLoadResponse;
+import dev.store.server.peer.v1.LocalLoadResponse;
 import dev.store.server.testing.TestCluster;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
