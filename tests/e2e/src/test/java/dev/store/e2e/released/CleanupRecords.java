@@ -2,9 +2,13 @@ package dev.store.e2e.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** A backward-compatibility fixture with the records of feature level 11: a deleted entry, a purged one and a deleted namespace. */
 final class CleanupRecords {
@@ -42,5 +46,27 @@ final class CleanupRecords {
                     .as("version 1 of %s is not used again", entry)
                     .isNotZero();
         }
+    }
+
+    /**
+     * Returns a recorded output with the revision that a command prints now. A release without these records has left one deleted entry
+     * unarchived. If the node leads before its first sweep of the retention, that sweep archives it, in one write.
+     */
+    static JsonElement afterArchiving(Release release, JsonElement recorded, JsonElement now) {
+        JsonElement shifted = recorded.deepCopy();
+        if (!Files.exists(file(release)) && shifted instanceof JsonObject before && now instanceof JsonObject after) {
+            JsonElement last = release.recordedOutputs("reads.txt")
+                    .getFirst()
+                    .output()
+                    .getAsJsonObject()
+                    .get("revision");
+            JsonElement next = new JsonPrimitive(last.getAsLong() + 1);
+            for (String field : List.of("revision", "header_revision")) {
+                if (last.equals(before.get(field)) && next.equals(after.get(field))) {
+                    before.add(field, next);
+                }
+            }
+        }
+        return shifted;
     }
 }

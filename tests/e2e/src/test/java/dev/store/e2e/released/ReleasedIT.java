@@ -67,7 +67,8 @@ class ReleasedIT {
                     release,
                     node,
                     "reads.txt",
-                    (before, now) -> JsonCompatibility.missingContent(expected.apply(before), now));
+                    (before, now) -> JsonCompatibility.missingContent(
+                            CleanupRecords.afterArchiving(release, expected.apply(before), now), now));
             requireResponses(release, node, "status.txt", JsonCompatibility::missingShape);
             new AdapterRecords(release, node).check();
             new ZooKeeperRecords(release, node).check(false);
