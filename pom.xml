@@ -81,7 +81,6 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <jwt.version>10.11.2</jwt.version>
     <tink.version>1.24.0</tink.version>
-    <s3-client.version>0.1.24</s3-client.version>
     <aws-sdk.version>2.61.10</aws-sdk.version>
     <oidc.version>11.39.1</oidc.version>
     <prometheus.version>1.10.0</prometheus.version>
@@ -374,9 +373,23 @@
         <version>${tink.version}</version>
       </dependency>
       <dependency>
-        <groupId>com.github.davidmoten</groupId>
-        <artifactId>aws-lightweight-client-java</artifactId>
-        <version>${s3-client.version}</version>
+        <groupId>software.amazon.awssdk</groupId>
+        <artifactId>s3</artifactId>
+        <version>${aws-sdk.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>apache5-client</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>software.amazon.awssdk</groupId>
+            <artifactId>netty-nio-client</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>software.amazon.awssdk</groupId>

@@ -20,12 +20,11 @@
       <artifactId>store-configuration</artifactId>
       <version>${project.version}</version>
     </dependency>
-    <!-- Signs the requests of a backup to S3. -->
     <dependency>
-      <groupId>com.github.davidmoten</groupId>
-      <artifactId>aws-lightweight-client-java</artifactId>
+      <groupId>software.amazon.awssdk</groupId>
+      <artifactId>s3</artifactId>
     </dependency>
-    <!-- Role credentials and Amazon's endpoints, over the JDK's HTTP client. -->
+    <!-- Role credentials, over the JDK's HTTP client. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sts</artifactId>

@@ -1,6 +1,5 @@
 package dev.store.server.backup;
 
-import com.github.davidmoten.aws.lw.client.Credentials;
 import dev.store.api.files.FileAccess;
 import dev.store.api.files.InputFiles;
 import java.io.IOException;
@@ -11,6 +10,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
+import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 
 /** Reads {@code backup.s3-credentials-file}: one profile of an AWS credentials file, or the same names as environment variables. */
 final class FileCredentials implements S3Credentials {
@@ -27,9 +29,9 @@ final class FileCredentials implements S3Credentials {
     }
 
     @Override
-    public Credentials get() throws IOException {
+    public AwsCredentials get() throws IOException {
         try {
-            Credentials credentials = read(file);
+            AwsCredentials credentials = read(file);
             wasValid = true;
             return credentials;
         } catch (IOException e) {
@@ -49,7 +51,7 @@ final class FileCredentials implements S3Credentials {
     }
 
     /** An error never quotes the content. */
-    static Credentials read(Path file) throws IOException {
+    static AwsCredentials read(Path file) throws IOException {
         String setting = "backup.s3-credentials-file " + file + ": ";
         Matcher assignment;
         try {
@@ -71,6 +73,6 @@ final class FileCredentials implements S3Credentials {
                     setting
                             + "has no credentials (expected: the lines aws_access_key_id=... and aws_secret_access_key=..., in UTF-8)");
         }
-        return token == null ? Credentials.of(id, secret) : Credentials.of(id, secret, token);
+        return token == null ? AwsBasicCredentials.create(id, secret) : AwsSessionCredentials.create(id, secret, token);
     }
 }

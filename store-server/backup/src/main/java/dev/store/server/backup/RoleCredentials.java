@@ -1,6 +1,5 @@
 package dev.store.server.backup;
 
-import com.github.davidmoten.aws.lw.client.Credentials;
 import com.google.common.base.Throwables;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.files.FileAccess;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AnonymousCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.AwsCredentials;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
-import software.amazon.awssdk.auth.credentials.AwsSessionCredentials;
 import software.amazon.awssdk.auth.credentials.ContainerCredentialsProvider;
 import software.amazon.awssdk.auth.credentials.InstanceProfileCredentialsProvider;
 import software.amazon.awssdk.awscore.defaultsmode.DefaultsMode;
@@ -54,12 +52,9 @@ final class RoleCredentials implements S3Credentials {
     }
 
     @Override
-    public Credentials get() throws IOException {
+    public AwsCredentials get() throws IOException {
         try {
-            AwsCredentials role = provider().resolveCredentials();
-            return role instanceof AwsSessionCredentials session
-                    ? Credentials.of(role.accessKeyId(), role.secretAccessKey(), session.sessionToken())
-                    : Credentials.of(role.accessKeyId(), role.secretAccessKey());
+            return provider().resolveCredentials();
         } catch (RuntimeException e) {
             throw failure(e);
         }

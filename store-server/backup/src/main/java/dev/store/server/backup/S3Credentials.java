@@ -1,7 +1,7 @@
 package dev.store.server.backup;
 
-import com.github.davidmoten.aws.lw.client.Credentials;
 import java.io.IOException;
+import software.amazon.awssdk.auth.credentials.AwsCredentials;
 
 /** The one source of credentials that {@code backup.s3-credentials} names. No error quotes a credential. */
 interface S3Credentials {
@@ -13,7 +13,7 @@ interface S3Credentials {
     }
 
     /** Returns the credentials for one request. */
-    Credentials get() throws IOException;
+    AwsCredentials get() throws IOException;
 
     /** Drops cached credentials that the server has rejected. Returns whether the source issues new ones. */
     boolean discard();

@@ -1,38 +1,44 @@
 package dev.store.server.backup;
 
-import com.github.davidmoten.aws.lw.client.ResponseInputStream;
 import com.google.common.base.Throwables;
 import com.google.protobuf.ByteString;
 import dev.store.api.tls.TlsFiles;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
-import java.net.URI;
-import java.net.URL;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import javax.net.ssl.SSLException;
-import org.jspecify.annotations.Nullable;
+import software.amazon.awssdk.http.AbortableInputStream;
+import software.amazon.awssdk.http.ContentStreamProvider;
+import software.amazon.awssdk.http.ExecutableHttpRequest;
+import software.amazon.awssdk.http.HttpExecuteRequest;
+import software.amazon.awssdk.http.HttpExecuteResponse;
+import software.amazon.awssdk.http.SdkHttpClient;
+import software.amazon.awssdk.http.SdkHttpResponse;
 
 /**
- * Sends the S3 client's requests with one deadline for the whole exchange. The client's own transport has no write timeout, so a
+ * Sends the S3 client's requests with one deadline for the whole exchange. The SDK's transport on the JDK has no write timeout, so a
  * server that stops reading would block it forever.
  */
-final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClient {
+final class S3Transport implements SdkHttpClient {
 
     private static final int TIMEOUT_SECONDS = 30;
+
+    /** Java sets these itself, or refuses them. */
+    private static final Set<String> RESTRICTED_HEADERS = Set.of("host", "content-length", "expect");
 
     private final HttpClient http;
 
@@ -45,24 +51,37 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
     }
 
     @Override
-    public ResponseInputStream request(
-            URL url,
-            String method,
-            Map<String, String> headers,
-            byte @Nullable [] body,
-            int connectMillis,
-            int readMillis)
-            throws IOException {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(url.toString()))
+    public ExecutableHttpRequest prepareRequest(HttpExecuteRequest request) {
+        return new ExecutableHttpRequest() {
+            @Override
+            public HttpExecuteResponse call() throws IOException {
+                return send(request);
+            }
+
+            @Override
+            public void abort() { // The SDK has no timeout of its own here.
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+    }
+
+    private HttpExecuteResponse send(HttpExecuteRequest signed) throws IOException {
+        ContentStreamProvider body = signed.contentStreamProvider().orElse(null);
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        signed.httpRequest().getUri())
                 .method(
-                        method,
+                        signed.httpRequest().method().name(),
                         body == null
                                 ? HttpRequest.BodyPublishers.noBody()
-                                : HttpRequest.BodyPublishers.ofByteArray(body));
-        headers.forEach((name, value) -> {
-            // Java sets these itself.
-            if (!name.equalsIgnoreCase("host") && !name.equalsIgnoreCase("content-length")) {
-                request.header(name, value);
+                                : HttpRequest.BodyPublishers.ofByteArray(
+                                        body.newStream().readAllBytes()));
+        signed.httpRequest().forEachHeader((name, values) -> {
+            if (!RESTRICTED_HEADERS.contains(name.toLowerCase(Locale.ROOT))) {
+                values.forEach(value -> request.header(name, value));
             }
         });
         ByteString.Output received = ByteString.newOutput();
@@ -74,9 +93,14 @@ final class S3Transport implements com.github.davidmoten.aws.lw.client.HttpClien
                     }
                     received.write(bytes, 0, bytes.length);
                 }))));
-        InputStream content = received.toByteString().newInput();
-        return new ResponseInputStream(
-                content, response.statusCode(), response.headers().map(), content);
+        return HttpExecuteResponse.builder()
+                .response(SdkHttpResponse.builder()
+                        .statusCode(response.statusCode())
+                        .headers(response.headers().map())
+                        .build())
+                .responseBody(
+                        AbortableInputStream.create(received.toByteString().newInput()))
+                .build();
     }
 
     private static HttpResponse<Void> await(Future<HttpResponse<Void>> exchange) throws IOException {

@@ -96,7 +96,7 @@ class BackupInputTest {
         String profile =
                 "[default]\r\naws_access_key_id = id\r\n# aws_secret_access_key = old\r\naws_secret_access_key = s/+=\r\n";
         for (String text : List.of(profile, "\uFEFFexport AWS_SECRET_ACCESS_KEY=\"s/+=\"\nAWS_ACCESS_KEY_ID=id")) {
-            assertThat(FileCredentials.read(Files.writeString(file, text)).secretKey())
+            assertThat(FileCredentials.read(Files.writeString(file, text)).secretAccessKey())
                     .isEqualTo("s/+=");
         }
         assertThatThrownBy(() -> FileCredentials.read(Files.writeString(file, profile + profile)))

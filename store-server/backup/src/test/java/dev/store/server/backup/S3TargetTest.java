@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import dev.store.server.backup.MockEndpoint.Reply;
-import dev.store.server.testing.Fuzz;
 import dev.store.server.testing.TestProduct;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
@@ -26,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the requests to a bucket, with the responses that a healthy server does not give. */
 class S3TargetTest {
@@ -159,29 +159,22 @@ class S3TargetTest {
     @Test
     void aListingKeepsItsPlaceThroughErrors() throws IOException {
         assertThat(list(
-                        page(true, "<NextContinuationToken>t+/=</NextContinuationToken>", "a"),
-                                Reply.error(503, "SlowDown"),
+                        page(true, "<NextMarker>t+/=</NextMarker>", "a"), Reply.error(503, "SlowDown"),
                         Reply.ok(page(false, "", "b").body().replace("</ListBucketResult>", "")),
                                 page(false, "", "b", "c")))
                 .containsExactly("a", "b", "c");
-        assertThat(queries().subList(1, 4)).allMatch(query -> query.contains("continuation-token=t+/="));
+        assertThat(queries().subList(1, 4)).allMatch(query -> query.contains("marker=t+/="));
     }
 
     @Test
-    void aVersion1ListingContinuesAfterItsMarkerOrItsLastName() throws IOException {
+    void aListingContinuesAfterItsMarkerOrItsLastName() throws IOException {
         assertThat(list(
                         page(true, "<NextMarker>opaque</NextMarker>", "a"),
                         page(true, "<NextMarker/>", "b", "c/"),
                         page(false, "", "c/", "d")))
                 .containsExactly("a", "b", "c/", "d");
-        assertThat(queries()).endsWith("delimiter=/&marker=opaque&prefix=p/", "delimiter=/&marker=p/c/&prefix=p/");
-    }
-
-    @Test
-    void aServerThatRejectsVersion2IsAskedForVersion1() throws IOException {
-        assertThat(list(Reply.error(501, "NotImplemented"), page(false, "", "a")))
-                .containsExactly("a");
-        assertThat(queries()).endsWith("delimiter=/&prefix=p/");
+        assertThat(queries().get(1)).contains("marker=opaque");
+        assertThat(queries().get(2)).contains("marker=p/c/", "prefix=p/");
     }
 
     @Test
@@ -189,15 +182,20 @@ class S3TargetTest {
         assertThatThrownBy(() -> list(page(true, "", "a"), page(true, "", "a"))).hasMessageContaining("same page");
     }
 
-    @Test
-    void aDamagedListingIsRejectedWithAMessage() {
-        Fuzz.damage(List.of(page(true, "<NextMarker>m</NextMarker>", "a", "b/").body()), text -> {
-            try {
-                assertThat(S3Page.parse(text, "p/", S3Page.FIRST, "")).isNotNull();
-            } catch (IOException e) {
-                assertThat(e).hasMessageContaining("backup.s3-endpoint");
-            }
-        });
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "<html>Welcome</html>",
+                "<ListBucketResult><IsTruncated>false</IsTr",
+                "<ListBucketResult><IsTruncated>true</IsTruncated></ListBucketResult>",
+                "<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>p/a</Key></Contents></ListBucketResult>",
+                "<ListBucketResult><IsTruncated>false</IsTruncated><Contents><Key>q/a</Key><Size>1</Size></Contents></ListBucketResult>"
+            })
+    void aDamagedListingIsRejectedWithAMessage(String body) {
+        assertThatThrownBy(() -> list(Reply.ok(body)))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("backup.s3-endpoint");
     }
 
     private static BackupSettings.S3 settings(String style, String name, String value) {
@@ -221,7 +219,7 @@ class S3TargetTest {
         "path,s3-region,cn-north-1,https://s3.cn-north-1.amazonaws.com.cn/bb",
         "path,s3-region,us-isob-east-1,https://s3.us-isob-east-1.sc2s.sgov.gov/bb",
         "virtual-hosted,s3-region,eusc-de-east-1,https://bb.s3.eusc-de-east-1.amazonaws.eu/",
-        "virtual-hosted,s3-endpoint,https://s3.test:443,https://bb.s3.test/"
+        "virtual-hosted,s3-endpoint,https://s3.test/,https://bb.s3.test/"
     })
     void theUrlFollowsThePartitionAndTheStyle(String style, String name, String value, String url) {
         assertThat(S3Target.bucketUrl("bb", settings(style, name, value))).isEqualTo(url);

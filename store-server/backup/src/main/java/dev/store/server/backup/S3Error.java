@@ -1,15 +1,14 @@
 package dev.store.server.backup;
 
-import java.nio.charset.StandardCharsets;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 
-/** A response of an S3 server, and the meaning of its error. */
-final class S3Response {
-
-    private static final Pattern ERROR_CODE = Pattern.compile("<Code>([\\w.]{1,80})</Code>");
-
+/**
+ * The meaning of an error response of an S3 server.
+ *
+ * @param code empty if there is none
+ */
+record S3Error(int status, String code) {
     /** Errors with a status below 500 that come from a slow or damaged transfer, a concurrent request or a rate limit. */
     private static final Set<String> TEMPORARY = Set.of(
             "RequestTimeout",
@@ -27,39 +26,16 @@ final class S3Response {
     private static final Set<String> REJECTED_CREDENTIALS =
             Set.of("ExpiredToken", "TokenRefreshRequired", "InvalidToken", "InvalidAccessKeyId");
 
-    private final int status;
-    private final byte[] body;
-
-    /** The error code; empty if there is none. */
-    private final String code;
-
-    S3Response(int status, byte[] body) {
-        this.status = status;
-        this.body = body;
-        Matcher error = ERROR_CODE.matcher(isSuccess() ? "" : text());
-        this.code = error.find() ? error.group(1) : "";
-    }
-
-    byte[] body() {
-        return body;
-    }
-
-    String text() {
-        return new String(body, StandardCharsets.UTF_8);
-    }
-
-    boolean isSuccess() {
-        return status / 100 == 2;
+    static S3Error of(AwsServiceException response) {
+        String code = response.awsErrorDetails() == null
+                ? null
+                : response.awsErrorDetails().errorCode();
+        return new S3Error(response.statusCode(), code != null && code.matches("[\\w.]{1,80}") ? code : "");
     }
 
     /** A status of 404 is not enough, because a missing bucket or a proxy causes it too. */
     boolean isMissingObject() {
         return code.equals("NoSuchKey");
-    }
-
-    /** Whether the server does not know a parameter of the request. */
-    boolean isUnsupported() {
-        return status == 501 || code.equals("NotImplemented") || code.equals("InvalidArgument");
     }
 
     /** Whether the same request may succeed later. */
