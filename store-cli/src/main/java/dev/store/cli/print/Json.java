@@ -1,6 +1,10 @@
 package dev.store.cli.print;
 
+import com.google.gson.stream.JsonWriter;
 import com.google.protobuf.ByteString;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.util.Base64;
 
 /**
@@ -11,57 +15,50 @@ import java.util.Base64;
  * integers are numbers.
  */
 public final class Json {
-    private static final char[] HEX = "0123456789abcdef".toCharArray();
+    private final StringWriter text = new StringWriter();
+    private final JsonWriter writer = new JsonWriter(text);
 
-    private final StringBuilder text = new StringBuilder();
-    private boolean first = true;
+    private interface Step {
+        JsonWriter write() throws IOException;
+    }
 
     /** Opens an object as an array element or as the whole document. */
     public Json object() {
-        separate();
-        return open('{');
+        return write(writer::beginObject);
     }
 
     /** Opens an object as a field. */
     public Json object(String name) {
-        return name(name).open('{');
+        return write(() -> writer.name(name).beginObject());
     }
 
     /** Opens an array as a field. */
     public Json array(String name) {
-        return name(name).open('[');
+        return write(() -> writer.name(name).beginArray());
     }
 
     public Json endObject() {
-        return close('}');
+        return write(writer::endObject);
     }
 
     public Json endArray() {
-        return close(']');
+        return write(writer::endArray);
     }
 
     public Json field(String name, String value) {
-        name(name);
-        quote(value);
-        return this;
+        return write(() -> writer.name(name).value(value));
     }
 
     public Json field(String name, long value) {
-        name(name);
-        text.append(value);
-        return this;
+        return write(() -> writer.name(name).value(value));
     }
 
     public Json field(String name, boolean value) {
-        name(name);
-        text.append(value);
-        return this;
+        return write(() -> writer.name(name).value(value));
     }
 
     public Json field(String name, double value) {
-        name(name);
-        text.append(value);
-        return this;
+        return write(() -> writer.name(name).value(value));
     }
 
     /** Writes an id as an unsigned decimal string. */
@@ -88,69 +85,27 @@ public final class Json {
 
     /** Writes a string as an array element. */
     public Json element(String value) {
-        separate();
-        quote(value);
-        first = false;
-        return this;
+        return write(() -> writer.value(value));
     }
 
     /** Returns and clears the buffered text, so that a long document can be printed in parts. */
     public String take() {
         String result = text.toString();
-        text.setLength(0);
+        text.getBuffer().setLength(0);
         return result;
     }
 
     /** Returns the number of buffered characters. */
     public int length() {
-        return text.length();
+        return text.getBuffer().length();
     }
 
-    private Json name(String name) {
-        separate();
-        quote(name);
-        text.append(':');
-        first = false;
-        return this;
-    }
-
-    private void separate() {
-        if (!first) {
-            text.append(',');
+    private Json write(Step step) {
+        try {
+            var _ = step.write();
+            return this;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-    }
-
-    private Json open(char bracket) {
-        text.append(bracket);
-        first = true;
-        return this;
-    }
-
-    private Json close(char bracket) {
-        text.append(bracket);
-        first = false;
-        return this;
-    }
-
-    private void quote(String value) {
-        text.append('"');
-        for (int i = 0; i < value.length(); i++) {
-            char c = value.charAt(i);
-            switch (c) {
-                case '"' -> text.append("\\\"");
-                case '\\' -> text.append("\\\\");
-                case '\n' -> text.append("\\n");
-                case '\r' -> text.append("\\r");
-                case '\t' -> text.append("\\t");
-                default -> {
-                    if (c < ' ' || c == 0x7f) {
-                        text.append("\\u00").append(HEX[c >> 4]).append(HEX[c & 15]);
-                    } else {
-                        text.append(c);
-                    }
-                }
-            }
-        }
-        text.append('"');
     }
 }
