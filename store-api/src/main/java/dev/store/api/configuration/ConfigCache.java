@@ -2,14 +2,13 @@ package dev.store.api.configuration;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.files.AbandonedFiles;
-import dev.store.api.files.PrivateFiles;
+import dev.store.api.files.AtomicFiles;
 import dev.store.api.internal.Sha256;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigSubscription;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -19,13 +18,11 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -44,13 +41,9 @@ final class ConfigCache {
     private static final Pattern PART = Pattern.compile(".+\\.config\\.\\d+-\\d+\\.part");
     private static final int CREATE_ATTEMPTS = 10;
 
-    private static final AtomicInteger WRITERS = new AtomicInteger();
-
     private final Path directory;
     private final CacheMarkers markers;
     private final boolean withSecrets;
-    /** A unique suffix for temporary files, so that instances that share a directory do not mix their writes. */
-    private final String partSuffix = "." + ProcessHandle.current().pid() + "-" + WRITERS.incrementAndGet() + ".part";
 
     /** For a cache of resolved entries, the cache of stored entries in the same directory. */
     private final @Nullable ConfigCache unresolved;
@@ -142,32 +135,27 @@ final class ConfigCache {
                     new IOException(
                             "its file is that of " + present.name() + " (expected: a case-sensitive file system)"));
         }
-        ByteBuffer file = withhold ? ByteBuffer.wrap(WITHHELD) : encode(version);
-        Path target = file(version.name());
-        Path part = target.resolveSibling(target.getFileName() + partSuffix);
         try {
-            try (FileChannel channel = create(part)) {
-                while (file.hasRemaining()) {
-                    channel.write(file);
-                }
-                if (present != null) {
-                    channel.force(true);
-                }
-                // A new file is not synced: a power failure loses no earlier version, and there may be thousands of
-                // files.
-            }
-            Files.move(part, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            replace(file(version.name()), withhold ? WITHHELD : encode(version), present != null);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot cache " + version.name() + " in " + directory, e);
         }
     }
 
-    /** Creates a file and its directory, which another instance may remove while it is empty. */
-    private static FileChannel create(Path part) throws IOException {
+    /**
+     * Writes a file and its directory, which another instance may remove while it is empty. A new file is not synced: a power failure loses
+     * no earlier version, and there may be thousands of files.
+     */
+    private static void replace(Path file, byte[] content, boolean exists) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                Files.createDirectories(part.getParent());
-                return PrivateFiles.create(part);
+                Files.createDirectories(file.getParent());
+                if (exists) {
+                    AtomicFiles.replace(file, content, AtomicFiles.Option.PRIVATE, AtomicFiles.Option.SYNC);
+                } else {
+                    AtomicFiles.replace(file, content, AtomicFiles.Option.PRIVATE);
+                }
+                return;
             } catch (NoSuchFileException | FileAlreadyExistsException e) {
                 if (attempt == CREATE_ATTEMPTS) {
                     throw e;
@@ -176,10 +164,10 @@ final class ConfigCache {
         }
     }
 
-    private static ByteBuffer encode(ConfigVersion version) {
+    private static byte[] encode(ConfigVersion version) {
         byte[] entry = version.toProto().toByteArray();
         ByteBuffer file = ByteBuffer.allocate(MAGIC.length + HASH_BYTES + entry.length);
-        return file.put(MAGIC).put(sha256(entry)).put(entry).flip();
+        return file.put(MAGIC).put(sha256(entry)).put(entry).array();
     }
 
     private boolean isWithheld(ConfigName name) {

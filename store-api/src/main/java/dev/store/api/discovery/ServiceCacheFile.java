@@ -1,21 +1,16 @@
 package dev.store.api.discovery;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import dev.store.api.files.AtomicFiles;
 import dev.store.api.internal.OpenCaches;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.WatchServicesResponse;
-import java.io.ByteArrayOutputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.zip.CRC32C;
@@ -90,8 +85,6 @@ final class ServiceCacheFile {
             CRC32C sum = new CRC32C();
             sum.update(bytes.duplicate());
             return sum.getValue() == expected ? parser.parseFrom(bytes) : null;
-        } catch (InvalidProtocolBufferException e) {
-            return null;
         } catch (IOException e) {
             return null;
         }
@@ -166,28 +159,13 @@ final class ServiceCacheFile {
         CRC32C sum = new CRC32C();
         sum.update(message);
         try {
-            ByteArrayOutputStream bytes = new ByteArrayOutputStream(message.length + HEAD_BYTES);
-            DataOutputStream out = new DataOutputStream(bytes);
-            out.writeInt(MAGIC);
-            out.writeLong(sum.getValue());
-            out.write(message);
-            Path directory = file.toAbsolutePath().getParent();
-            if (directory != null) {
-                Files.createDirectories(directory);
-            }
-            Path beside = file.resolveSibling(file.getFileName() + ".new");
-            try (FileChannel channel = FileChannel.open(
-                    beside,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.WRITE,
-                    StandardOpenOption.TRUNCATE_EXISTING)) {
-                ByteBuffer rest = ByteBuffer.wrap(bytes.toByteArray());
-                while (rest.hasRemaining()) {
-                    channel.write(rest);
-                }
-                channel.force(true);
-            }
-            Files.move(beside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            ByteBuffer bytes = ByteBuffer.allocate(HEAD_BYTES + message.length)
+                    .putInt(MAGIC)
+                    .putLong(sum.getValue())
+                    .put(message);
+            Files.createDirectories(file.toAbsolutePath().getParent());
+            AtomicFiles.replace(
+                    file, file.resolveSibling(file.getFileName() + ".new"), bytes.array(), AtomicFiles.Option.SYNC);
         } catch (IOException e) {
             System.getLogger(ServiceCacheFile.class.getName())
                     .log(System.Logger.Level.WARNING, "cannot write the service cache " + file, e);

@@ -1,9 +1,10 @@
 package dev.store.cli.cluster;
 
+import dev.store.api.files.AtomicFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -37,9 +38,7 @@ final class DataDirectorySetting {
         if (configuredPath.equals(node.data()) || !(ofAnotherCopy || Files.exists(node.data()))) {
             return;
         }
-        Path fresh = node.directory().resolve("store.yaml.new");
-        Files.writeString(
-                fresh, before.substring(0, named.start()) + line(node.data()) + before.substring(named.end()));
-        Files.move(fresh, node.config(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        String after = before.substring(0, named.start()) + line(node.data()) + before.substring(named.end());
+        AtomicFiles.replace(node.config(), after.getBytes(StandardCharsets.UTF_8));
     }
 }

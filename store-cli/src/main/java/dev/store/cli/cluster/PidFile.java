@@ -1,5 +1,6 @@
 package dev.store.cli.cluster;
 
+import dev.store.api.files.AtomicFiles;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -62,9 +62,8 @@ final class PidFile {
     /** Writes the node's PID file. */
     static void write(LocalNode node, ProcessHandle process) throws IOException {
         Instant start = process.info().startInstant().orElseGet(Instant::now);
-        Path temporary = node.directory().resolve("pid.new");
-        Files.writeString(temporary, process.pid() + "\n" + start + "\n" + ProcessStart.of(process.pid()) + "\n");
-        Files.move(temporary, node.pidFile(), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        String text = process.pid() + "\n" + start + "\n" + ProcessStart.of(process.pid()) + "\n";
+        AtomicFiles.replace(node.pidFile(), text.getBytes(StandardCharsets.UTF_8));
     }
 
     static void delete(LocalNode node) throws IOException {

@@ -1,6 +1,7 @@
 package dev.store.cli.contextfile;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.files.AtomicFiles;
 import dev.store.api.files.InputFiles;
 import dev.store.api.text.FileText;
 import dev.store.api.text.VariableText;
@@ -10,9 +11,9 @@ import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.EnumSet;
 import java.util.Map;
@@ -21,8 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the contexts file. Only its owner may read the file, because it holds tokens. */
 public final class ContextsFile {
-    private static final Set<PosixFilePermission> OWNER_ONLY =
-            EnumSet.of(PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE);
     private static final Set<PosixFilePermission> OWNER_ONLY_DIRECTORY = EnumSet.of(
             PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
     private static final int MAX_BYTES = 1024 * 1024;
@@ -123,14 +122,8 @@ public final class ContextsFile {
         // The file may be a symbolic link, which must be preserved.
         Path real = Files.exists(file) ? file.toRealPath() : file;
         ClusterContexts previous = read();
-        Path part = Files.createTempFile(createParent(real), "contexts", ".part");
-        try {
-            restrict(part, OWNER_ONLY);
-            Files.writeString(part, text(contexts));
-            Files.move(part, real, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(part);
-        }
+        createParent(real);
+        AtomicFiles.replace(real, text(contexts).getBytes(StandardCharsets.UTF_8), AtomicFiles.Option.PRIVATE);
         for (ClusterContext old : previous.all().values()) {
             SavedLogin login = SavedLogin.of(this, old);
             if (login != null

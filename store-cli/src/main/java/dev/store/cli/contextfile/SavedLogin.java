@@ -1,13 +1,14 @@
 package dev.store.cli.contextfile;
 
+import dev.store.api.files.AtomicFiles;
 import dev.store.api.v1.OidcTokens;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringWriter;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Properties;
 import java.util.stream.Stream;
@@ -103,13 +104,8 @@ public final class SavedLogin {
     }
 
     private void replace(String name, String content) throws IOException {
-        Path part = Files.createTempFile(directory, name, ".part");
-        try {
-            Files.writeString(part, content);
-            Files.move(part, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(part);
-        }
+        AtomicFiles.replace(
+                directory.resolve(name), content.getBytes(StandardCharsets.UTF_8), AtomicFiles.Option.PRIVATE);
     }
 
     /** Waits until no other process renews this login. Closing the result releases the lock. */

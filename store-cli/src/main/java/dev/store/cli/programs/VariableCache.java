@@ -104,9 +104,7 @@ final class VariableCache {
             }
             if (!target.has(content)) {
                 previous = read().orElse(null);
-                target.deleteLeftovers();
-                target.writeCandidate(content, true);
-                target.replaceWithCandidate();
+                replace(file, content);
             }
         } catch (IOException e) {
             log.accept("cannot write the cache " + file + ": " + RenderedFile.describe(e));
@@ -118,10 +116,7 @@ final class VariableCache {
         try {
             PrivateFiles.createDirectory(directory);
             Files.deleteIfExists(rejectedFile);
-            TargetFile target = new TargetFile(rejectedFile);
-            target.deleteLeftovers();
-            target.writeCandidate(describe(versions), true);
-            target.replaceWithCandidate();
+            replace(rejectedFile, describe(versions));
         } catch (IOException e) {
             log.accept("cannot write the cache " + rejectedFile + ": " + RenderedFile.describe(e));
         }
@@ -145,6 +140,13 @@ final class VariableCache {
         new TreeMap<>(versions)
                 .forEach((entry, version) -> json.addProperty(entry, version.number() + " " + version.resolution()));
         return json.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void replace(Path path, byte[] content) throws IOException {
+        TargetFile target = new TargetFile(path);
+        target.deleteLeftovers();
+        target.writeCandidate(content, true);
+        target.replaceWithCandidate();
     }
 
     private void delete(Path path) {

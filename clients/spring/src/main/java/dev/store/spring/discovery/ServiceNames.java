@@ -6,10 +6,11 @@ import dev.store.api.discovery.ServicesClient;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.files.AbandonedFiles;
+import dev.store.api.files.AtomicFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -19,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -125,11 +127,12 @@ final class ServiceNames implements ServiceListener, AutoCloseable {
         }
         try {
             Files.createDirectories(file.getParent());
-            Path part = Files.write(
-                    file.resolveSibling(
-                            file.getFileName() + "." + ProcessHandle.current().pid()),
-                    known);
-            Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            AtomicFiles.replace(
+                    file,
+                    known.stream()
+                            .map(name -> name + "\n")
+                            .collect(Collectors.joining())
+                            .getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             LOG.warn("cannot write {}: {}", file, e.toString());
         }
