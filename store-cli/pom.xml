@@ -15,7 +15,7 @@
   <description>The store command line</description>
 
   <properties>
-    <lean.artifacts>store-api,protobuf-java,grpc-okhttp,okio-jvm,kotlin-stdlib,picocli,gson,snakeyaml-engine,grpc-api,grpc-protobuf,grpc-protobuf-lite,proto-google-common-protos,guava</lean.artifacts>
+    <lean.artifacts>store-api,protobuf-java,grpc-okhttp,okio-jvm,kotlin-stdlib,picocli,gson,snakeyaml-engine,grpc-api,grpc-stub,grpc-protobuf,grpc-protobuf-lite,proto-google-common-protos,guava</lean.artifacts>
     <certificate.artifacts>bcpkix-jdk18on,bcprov-jdk18on,bcutil-jdk18on</certificate.artifacts>
     <migration.artifacts>store-adapter-protos,zookeeper-jute</migration.artifacts>
   </properties>

@@ -2,11 +2,11 @@ package dev.store.cli;
 
 import dev.store.api.error.StoreException;
 import dev.store.api.files.BuildProperties;
+import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Endpoint;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -66,7 +66,9 @@ final class VersionCommand extends CallCommand {
         for (Endpoint endpoint : endpoints) {
             try (BlockingClient each = blockingClient(
                     List.of(endpoint), cluster.timeoutMillisPerMember(endpoints.size(), DEFAULT_MILLIS_PER_MEMBER))) {
-                versions.put(endpoint.toString(), each.unary(Methods.status(), StatusRequest.getDefaultInstance()));
+                versions.put(
+                        endpoint.toString(),
+                        each.unary(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()));
             } catch (StoreException e) {
                 // Members that do not respond are omitted.
             }

@@ -1,10 +1,10 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.CheckAccessRequest;
 import dev.store.api.v1.CheckAccessResponse;
 import dev.store.api.v1.DecidingGrant;
 import dev.store.api.v1.KeySelector;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -65,7 +65,7 @@ final class AccessCheckCommand extends CallCommand {
         if (names != null) {
             request.setNames(names);
         }
-        CheckAccessResponse response = client.unary(AccessMethods.check(), request.build());
+        CheckAccessResponse response = client.unary(AccessGrpc.getCheckAccessMethod(), request.build());
         if (json()) {
             context.println(json(response));
         } else if (response.getAllowed()) {

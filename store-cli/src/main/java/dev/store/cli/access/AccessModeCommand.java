@@ -1,10 +1,10 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.AccessStatusRequest;
 import dev.store.api.v1.AccessStatusResponse;
 import dev.store.api.v1.SetAccessModeRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -71,9 +71,10 @@ final class AccessModeCommand extends CallCommand {
                     .build();
             return printConfirmation(
                     "mode: " + wanted,
-                    client.unary(AccessMethods.setMode(), request).getHeader());
+                    client.unary(AccessGrpc.getSetAccessModeMethod(), request).getHeader());
         }
-        AccessStatusResponse status = client.unary(AccessMethods.status(), AccessStatusRequest.getDefaultInstance());
+        AccessStatusResponse status =
+                client.unary(AccessGrpc.getAccessStatusMethod(), AccessStatusRequest.getDefaultInstance());
         String mode = ModeName.of(status.getMode());
         if (json()) {
             context.println(new Json()

@@ -3,11 +3,11 @@ package dev.store.cli.access;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.text.PrintableText;
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.FinishOidcLoginRequest;
 import dev.store.api.v1.FinishOidcLoginResponse;
 import dev.store.api.v1.StartOidcLoginRequest;
 import dev.store.api.v1.StartOidcLoginResponse;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -35,7 +35,7 @@ record BrowserLogin(String provider, FinishOidcLoginResponse response) {
             StartOidcLoginResponse started;
             try (BlockingClient client = clients.get()) {
                 started = client.unary(
-                        AccessMethods.startOidcLogin(),
+                        AccessGrpc.getStartOidcLoginMethod(),
                         StartOidcLoginRequest.newBuilder()
                                 .setProvider(provider)
                                 .setRedirectUri(redirect.uri())
@@ -66,7 +66,7 @@ record BrowserLogin(String provider, FinishOidcLoginResponse response) {
 
     private static FinishOidcLoginResponse finish(Supplier<BlockingClient> clients, FinishOidcLoginRequest request) {
         try (BlockingClient client = clients.get()) {
-            return client.unary(AccessMethods.finishOidcLogin(), request);
+            return client.unary(AccessGrpc.getFinishOidcLoginMethod(), request);
         } catch (StoreException e) {
             // The usual hint for this code recommends a password.
             throw e.code() == ErrorCode.UNAUTHENTICATED

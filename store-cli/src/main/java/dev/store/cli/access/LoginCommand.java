@@ -2,13 +2,13 @@ package dev.store.cli.access;
 
 import dev.store.api.error.StoreException;
 import dev.store.api.tls.Plaintext;
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.LoginRequest;
 import dev.store.api.v1.LoginResponse;
 import dev.store.api.v1.OidcTokens;
 import dev.store.api.v1.WhoAmIRequest;
 import dev.store.api.v1.WhoAmIResponse;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Credentials;
 import dev.store.cli.command.CallCommand;
@@ -109,7 +109,7 @@ public final class LoginCommand extends CallCommand {
                 .setPassword(password.readCurrent(context, userName))
                 .setTtlMs(Durations.parseMillis("--ttl", ttl == null ? "12h" : ttl))
                 .build();
-        LoginResponse response = client.unary(AccessMethods.login(), request);
+        LoginResponse response = client.unary(AccessGrpc.getLoginMethod(), request);
         return print(userName, save(file, userName, response.getToken()), response.getExpiresAtMs(), false);
     }
 
@@ -145,7 +145,7 @@ public final class LoginCommand extends CallCommand {
         Credentials anonymous = cluster.config(context.environment()).anonymous();
         try (BlockingClient client = new BlockingClient(
                 cluster.endpoints(context.environment()), anonymous.withToken(token, null), cluster.timeoutMillis())) {
-            WhoAmIResponse me = client.unary(AccessMethods.whoAmI(), WhoAmIRequest.getDefaultInstance());
+            WhoAmIResponse me = client.unary(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
             if (me.getMode() == AccessMode.ACCESS_MODE_ENFORCE && me.getGrantsCount() == 0) {
                 context.err()
                         .println("store: " + Text.escapeControls(me.getPrincipal())

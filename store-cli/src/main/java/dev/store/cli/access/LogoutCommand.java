@@ -3,9 +3,9 @@ package dev.store.cli.access;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.files.FileAccess;
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.LogoutRequest;
 import dev.store.api.v1.RevokeOidcLoginRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -55,14 +55,14 @@ public final class LogoutCommand extends CallCommand {
 
     private void revoke(BlockingClient client, @Nullable SavedLogin login) {
         if (login == null) {
-            var _ = client.unary(AccessMethods.logout(), LogoutRequest.getDefaultInstance());
+            var _ = client.unary(AccessGrpc.getLogoutMethod(), LogoutRequest.getDefaultInstance());
             return;
         }
         try {
             SavedLogin.Renewal renewal = login.renewal();
             if (!renewal.refreshToken().isEmpty()) {
                 var _ = client.unary(
-                        AccessMethods.revokeOidcLogin(),
+                        AccessGrpc.getRevokeOidcLoginMethod(),
                         RevokeOidcLoginRequest.newBuilder()
                                 .setProvider(renewal.provider())
                                 .setRefreshToken(renewal.refreshToken())

@@ -1,7 +1,7 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.ChangePasswordRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -42,6 +42,6 @@ public final class PasswdCommand extends CallCommand {
                 .build();
         return printConfirmation(
                 "changed the password of " + user + "; log in again with `store login " + user + "`",
-                client.unary(AccessMethods.changePassword(), request).getHeader());
+                client.unary(AccessGrpc.getChangePasswordMethod(), request).getHeader());
     }
 }

@@ -1,7 +1,7 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.ChangeRoleRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -28,6 +28,6 @@ final class RoleAdd extends CallCommand {
                 ChangeRoleRequest.newBuilder().setName(name).setCreate(true).build();
         return printConfirmation(
                 "added " + name,
-                client.unary(AccessMethods.changeRole(), request).getHeader());
+                client.unary(AccessGrpc.getChangeRoleMethod(), request).getHeader());
     }
 }

@@ -1,9 +1,9 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.ChangeRoleRequest;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeySelector;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -53,7 +53,7 @@ abstract class RoleChange extends CallCommand {
         ChangeRoleRequest request = change(ChangeRoleRequest.newBuilder().setName(role), grant.build());
         return printConfirmation(
                 role + ": " + pastTenseVerb() + " " + Grants.text(grant.build()),
-                client.unary(AccessMethods.changeRole(), request).getHeader());
+                client.unary(AccessGrpc.getChangeRoleMethod(), request).getHeader());
     }
 
     /** Completes the request that adds or removes the grant. */

@@ -1,8 +1,8 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessRole;
 import dev.store.api.v1.ListRolesRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -32,7 +32,7 @@ final class RoleList extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         Listing<AccessRole> roles = listing("roles", COLUMNS);
-        roles.add(client.unary(AccessMethods.listRoles(), ListRolesRequest.getDefaultInstance())
+        roles.add(client.unary(AccessGrpc.getListRolesMethod(), ListRolesRequest.getDefaultInstance())
                 .getRolesList());
         return roles.print("no roles");
     }

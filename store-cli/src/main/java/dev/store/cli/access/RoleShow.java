@@ -2,10 +2,10 @@ package dev.store.cli.access;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessRole;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.ListRolesRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -27,7 +27,7 @@ final class RoleShow extends CallCommand {
 
     @Override
     protected int run(BlockingClient client) throws IOException {
-        for (AccessRole role : client.unary(AccessMethods.listRoles(), ListRolesRequest.getDefaultInstance())
+        for (AccessRole role : client.unary(AccessGrpc.getListRolesMethod(), ListRolesRequest.getDefaultInstance())
                 .getRolesList()) {
             if (role.getName().equals(name)) {
                 return print(role);

@@ -1,8 +1,8 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.CreateTokenRequest;
 import dev.store.api.v1.CreateTokenResponse;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -56,7 +56,7 @@ final class TokenCreate extends CallCommand {
                 .addAllRoles(roles)
                 .setTtlMs(ttl == null ? 0 : Durations.parseMillis("--ttl", ttl))
                 .build();
-        CreateTokenResponse response = client.unary(AccessMethods.createToken(), request);
+        CreateTokenResponse response = client.unary(AccessGrpc.getCreateTokenMethod(), request);
         context.println(
                 json()
                         ? new Json()

@@ -1,8 +1,8 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessToken;
 import dev.store.api.v1.ListTokensRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -31,7 +31,7 @@ final class TokenList extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         Listing<AccessToken> tokens = listing("tokens", COLUMNS);
-        tokens.add(client.unary(AccessMethods.listTokens(), ListTokensRequest.getDefaultInstance())
+        tokens.add(client.unary(AccessGrpc.getListTokensMethod(), ListTokensRequest.getDefaultInstance())
                 .getTokensList());
         return tokens.print("no tokens");
     }

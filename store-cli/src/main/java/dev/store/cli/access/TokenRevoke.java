@@ -1,7 +1,7 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.RevokeTokenRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -25,6 +25,6 @@ final class TokenRevoke extends CallCommand {
                 RevokeTokenRequest.newBuilder().setName(name).build();
         return printConfirmation(
                 "revoked " + name,
-                client.unary(AccessMethods.revokeToken(), request).getHeader());
+                client.unary(AccessGrpc.getRevokeTokenMethod(), request).getHeader());
     }
 }

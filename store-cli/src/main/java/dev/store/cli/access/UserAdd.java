@@ -1,7 +1,7 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.ChangeUserRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -57,6 +57,6 @@ final class UserAdd extends CallCommand {
         }
         return printConfirmation(
                 "added " + user,
-                client.unary(AccessMethods.changeUser(), request.build()).getHeader());
+                client.unary(AccessGrpc.getChangeUserMethod(), request.build()).getHeader());
     }
 }

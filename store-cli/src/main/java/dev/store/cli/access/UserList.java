@@ -1,8 +1,8 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessUser;
 import dev.store.api.v1.ListUsersRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -31,7 +31,7 @@ final class UserList extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         Listing<AccessUser> users = listing("users", COLUMNS);
-        users.add(client.unary(AccessMethods.listUsers(), ListUsersRequest.getDefaultInstance())
+        users.add(client.unary(AccessGrpc.getListUsersMethod(), ListUsersRequest.getDefaultInstance())
                 .getUsersList());
         return users.print("no users");
     }

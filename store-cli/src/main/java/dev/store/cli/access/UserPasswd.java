@@ -1,7 +1,7 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.ChangeUserRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -31,6 +31,6 @@ final class UserPasswd extends CallCommand {
                 .build();
         return printConfirmation(
                 "changed the password of " + user,
-                client.unary(AccessMethods.changeUser(), request).getHeader());
+                client.unary(AccessGrpc.getChangeUserMethod(), request).getHeader());
     }
 }

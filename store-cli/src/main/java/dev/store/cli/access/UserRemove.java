@@ -1,7 +1,7 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.DeleteUserRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -24,6 +24,6 @@ final class UserRemove extends CallCommand {
         DeleteUserRequest request = DeleteUserRequest.newBuilder().setName(name).build();
         return printConfirmation(
                 "removed " + name,
-                client.unary(AccessMethods.deleteUser(), request).getHeader());
+                client.unary(AccessGrpc.getDeleteUserMethod(), request).getHeader());
     }
 }

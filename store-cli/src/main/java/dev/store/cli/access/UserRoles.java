@@ -1,7 +1,7 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.ChangeUserRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -28,7 +28,7 @@ abstract class UserRoles extends CallCommand {
         ChangeUserRequest request = change(ChangeUserRequest.newBuilder().setName(user));
         return printConfirmation(
                 confirmation(String.join(", ", roles)),
-                client.unary(AccessMethods.changeUser(), request).getHeader());
+                client.unary(AccessGrpc.getChangeUserMethod(), request).getHeader());
     }
 
     /** Completes the request that adds or removes the roles. */

@@ -1,9 +1,9 @@
 package dev.store.cli.access;
 
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.WhoAmIRequest;
 import dev.store.api.v1.WhoAmIResponse;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -22,7 +22,7 @@ public final class WhoAmI extends CallCommand {
 
     @Override
     protected int run(BlockingClient client) throws IOException {
-        WhoAmIResponse me = client.unary(AccessMethods.whoAmI(), WhoAmIRequest.getDefaultInstance());
+        WhoAmIResponse me = client.unary(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
         String mode = AccessModeCommand.ModeName.of(me.getMode());
         if (json()) {
             Json document = new Json().object().field("principal", me.getPrincipal());

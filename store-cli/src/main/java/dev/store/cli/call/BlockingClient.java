@@ -1,11 +1,13 @@
 package dev.store.cli.call;
 
 import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.SecretEncoding;
 import dev.store.api.tls.Plaintext;
 import dev.store.api.tls.TlsFiles;
+import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -69,7 +71,7 @@ public final class BlockingClient implements AutoCloseable {
     }
 
     /** Makes a unary call. */
-    public <Q extends MessageLite, R extends MessageLite> R unary(Method<Q, R> method, Q request) {
+    public <Q extends MessageLite, R extends MessageLite> R unary(MethodDescriptor<Q, R> method, Q request) {
         return attempt(method, new Attempts<>(method, SecretEncoding.encodeDrafts(request)));
     }
 
@@ -79,13 +81,14 @@ public final class BlockingClient implements AutoCloseable {
      * @param idleTimeoutMillis the longest time to wait between two responses
      */
     public <Q extends MessageLite, R extends MessageLite> void stream(
-            Method<Q, R> method, Q request, long idleTimeoutMillis, ResponseHandler<R> reader) throws IOException {
+            MethodDescriptor<Q, R> method, Q request, long idleTimeoutMillis, ResponseHandler<R> reader)
+            throws IOException {
         // Failover is possible only until the first response. After that, the stream is bound to one member.
         R response = attempt(method, new Attempts<>(method, request) {
             @Override
             void send(Http2Connection to, long millis) {
                 // The timeout covers only the first response, so it must not be sent as the deadline of the stream.
-                to.send(method.path(), request, millis, false);
+                to.send(path(method), request, millis, false);
             }
 
             @Override
@@ -96,7 +99,7 @@ public final class BlockingClient implements AutoCloseable {
         Http2Connection from = Objects.requireNonNull(connection);
         while (response != null) {
             reader.read(response);
-            response = from.next(method.responseParser(), idleTimeoutMillis);
+            response = from.next(parser(method), idleTimeoutMillis);
         }
     }
 
@@ -106,16 +109,17 @@ public final class BlockingClient implements AutoCloseable {
         void read(R response) throws IOException;
     }
 
-    private <Q extends MessageLite, R extends MessageLite> R attempt(Method<Q, R> method, Attempts<Q, R> attempts) {
+    private <Q extends MessageLite, R extends MessageLite> R attempt(
+            MethodDescriptor<Q, R> method, Attempts<Q, R> attempts) {
         // Only the methods of Access have credentials in their messages. The others need not load those classes.
         if (credentials.hasToken()
-                || (method.path().startsWith(AccessMethods.SERVICE) && Plaintext.hasCredential(attempts.request))) {
+                || ("store.v1.Access".equals(method.getServiceName()) && Plaintext.hasCredential(attempts.request))) {
             requireConfidential();
         }
         // Before the deadline starts: on a busy machine, a new JVM needs seconds to initialize TLS or to renew a login.
         var _ = renewCredentials(method);
         Deadline deadline = new Deadline(timeoutMillis);
-        FailedAttempts failures = new FailedAttempts(method.effect(), endpoints.size(), timeoutMillis);
+        FailedAttempts failures = new FailedAttempts(Effect.of(method), endpoints.size(), timeoutMillis);
         long pause = INITIAL_BACKOFF_MILLIS;
         long slowestRefusal = 0;
         for (int tried = 0; ; tried++) {
@@ -128,7 +132,7 @@ public final class BlockingClient implements AutoCloseable {
             try {
                 long share = left / (endpoints.size() - inRound) + 1;
                 // A non-idempotent write is never retried on another member, so it gets all the remaining time.
-                return attempts.once(share, method.effect() == Method.Effect.WRITE ? left : share);
+                return attempts.once(share, Effect.of(method) == Effect.WRITE ? left : share);
             } catch (StoreException e) {
                 disconnect();
                 failedAttempts++;
@@ -154,8 +158,8 @@ public final class BlockingClient implements AutoCloseable {
     }
 
     /** Takes over a replaced token or replaced TLS files, and returns whether there were any. */
-    private boolean renewCredentials(Method<?, ?> method) {
-        Credentials now = credentials.current(method.path());
+    private boolean renewCredentials(MethodDescriptor<?, ?> method) {
+        Credentials now = credentials.current(path(method));
         boolean replaced = !now.sameAs(presented);
         TlsFiles files = now.tls();
         if (files != null && files != presented.tls()) {
@@ -170,10 +174,10 @@ public final class BlockingClient implements AutoCloseable {
 
     /** One call, which can be attempted on one member after another. */
     private class Attempts<Q extends MessageLite, R extends MessageLite> {
-        private final Method<Q, R> method;
+        private final MethodDescriptor<Q, R> method;
         private final MessageLite request;
 
-        Attempts(Method<Q, R> method, MessageLite request) {
+        Attempts(MethodDescriptor<Q, R> method, MessageLite request) {
             this.method = method;
             this.request = request;
         }
@@ -182,21 +186,21 @@ public final class BlockingClient implements AutoCloseable {
             Deadline deadline = new Deadline(millis);
             Http2Connection to = connected(connectMillis);
             send(to, Math.max(1, deadline.leftMillis()));
-            R response = to.next(method.responseParser(), Math.max(1, deadline.leftMillis()));
+            R response = to.next(parser(method), Math.max(1, deadline.leftMillis()));
             if (response == null) {
                 throw new StoreException(
-                        ErrorCode.INTERNAL, endpoint() + ": " + method.path() + " returned no response");
+                        ErrorCode.INTERNAL, endpoint() + ": " + path(method) + " returned no response");
             }
             return finish(to, response, Math.max(1, deadline.leftMillis()));
         }
 
         void send(Http2Connection to, long millis) {
-            to.send(method.path(), request, millis, true);
+            to.send(path(method), request, millis, true);
         }
 
         R finish(Http2Connection to, R response, long millis) {
             // The response is valid only if the status that follows it is OK.
-            to.next(method.responseParser(), millis);
+            to.next(parser(method), millis);
             return response;
         }
     }
@@ -231,5 +235,15 @@ public final class BlockingClient implements AutoCloseable {
     @Override
     public void close() {
         disconnect();
+    }
+
+    private static String path(MethodDescriptor<?, ?> method) {
+        return "/" + method.getFullMethodName();
+    }
+
+    @SuppressWarnings("unchecked") // A message's parser returns messages of its own type.
+    private static <R extends MessageLite> Parser<R> parser(MethodDescriptor<?, R> method) {
+        R prototype = ((MethodDescriptor.PrototypeMarshaller<R>) method.getResponseMarshaller()).getMessagePrototype();
+        return (Parser<R>) Objects.requireNonNull(prototype).getParserForType();
     }
 }

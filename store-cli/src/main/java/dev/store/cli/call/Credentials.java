@@ -51,14 +51,14 @@ public record Credentials(
 
     /** Returns the credentials that a call of the method with this path uses now. They no longer change. */
     Credentials current(String path) {
-        String now = renewedToken == null || AccessMethods.isLogin(path) ? token : renewedToken.get();
+        String now = renewedToken == null || isLogin(path) ? token : renewedToken.get();
         return new Credentials(tls == null ? null : tls.snapshot(), serverName, now);
     }
 
     /** Returns the token of {@link #current} credentials to send with a call of the method that has this path. */
     @Nullable
     String tokenFor(String path) {
-        return AccessMethods.isLogin(path) ? null : token;
+        return isLogin(path) ? null : token;
     }
 
     /** Whether {@link #current} credentials can share a connection with others. */
@@ -75,5 +75,10 @@ public record Credentials(
     @Override
     public String toString() {
         return (tls == null ? "plain text" : "TLS") + (hasToken() ? " with a token" : "");
+    }
+
+    /** Whether a call is part of a login, and is therefore sent without a token. */
+    private static boolean isLogin(String path) {
+        return path.equals("/store.v1.Access/Login") || path.endsWith("OidcLogin");
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 final class FailedAttempts {
     private static final long RESERVE_MILLIS = 1_000;
 
-    private final Method.Effect effect;
+    private final Effect effect;
     private final int members;
     private final long timeoutMillis;
     /** Members that forward to the same leader report the same reason, which is shown once. */
@@ -28,7 +28,7 @@ final class FailedAttempts {
     /** The time that was left when the first attempt with an unknown outcome began, or else when the newest attempt began. */
     private long leftAtAttemptMillis;
 
-    FailedAttempts(Method.Effect effect, int members, long timeoutMillis) {
+    FailedAttempts(Effect effect, int members, long timeoutMillis) {
         this.effect = effect;
         this.members = members;
         this.timeoutMillis = timeoutMillis;
@@ -37,7 +37,7 @@ final class FailedAttempts {
     /** Records a failure, and returns whether the call may be retried. */
     boolean recordAndMayRetry(StoreException e) {
         last = e;
-        boolean mayHaveApplied = effect != Method.Effect.READ && e.code().outcome() == ErrorCode.Outcome.UNKNOWN;
+        boolean mayHaveApplied = effect != Effect.READ && e.code().outcome() == ErrorCode.Outcome.UNKNOWN;
         if (mayHaveApplied) {
             unknown = e;
         }
@@ -47,11 +47,11 @@ final class FailedAttempts {
             // The last attempt may have only milliseconds left. Its timeout must not hide an earlier error response.
             lastFromReachableMember = e;
         }
-        if (recorded < members || (mayHaveApplied && effect == Method.Effect.WRITE)) {
+        if (recorded < members || (mayHaveApplied && effect == Effect.WRITE)) {
             reasons.add(String.valueOf(e.getMessage()));
             recorded++;
         }
-        return e.code().retryable() && !(mayHaveApplied && effect == Method.Effect.WRITE);
+        return e.code().retryable() && !(mayHaveApplied && effect == Effect.WRITE);
     }
 
     /**
@@ -71,7 +71,7 @@ final class FailedAttempts {
      * deadline: the attempt would time out, and turn a definite refusal into an unknown outcome.
      */
     boolean hasTimeFor(long leftMillis, long slowestAttemptMillis) {
-        if (effect != Method.Effect.WRITE || lastFromReachableMember == null) {
+        if (effect != Effect.WRITE || lastFromReachableMember == null) {
             return leftMillis > 0;
         }
         return leftMillis > Math.max(Math.min(RESERVE_MILLIS, timeoutMillis / 2), 2 * slowestAttemptMillis);
@@ -97,7 +97,7 @@ final class FailedAttempts {
             return outcomeUnknown(); // The refusal says nothing about the earlier attempt.
         }
         // A response about the operation itself is definite, even if it is the stored result of an earlier attempt.
-        return effect != Method.Effect.READ && e.code().outcome() == ErrorCode.Outcome.UNKNOWN ? outcomeUnknown() : e;
+        return effect != Effect.READ && e.code().outcome() == ErrorCode.Outcome.UNKNOWN ? outcomeUnknown() : e;
     }
 
     /** Returns the error to report after the last attempt. */

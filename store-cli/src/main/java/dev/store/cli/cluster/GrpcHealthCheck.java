@@ -3,16 +3,18 @@ package dev.store.cli.cluster;
 import com.google.protobuf.Empty;
 import com.google.protobuf.Int32Value;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Method;
+import io.grpc.MethodDescriptor;
+import io.grpc.protobuf.ProtoUtils;
 
 /** Calls the standard gRPC health check (grpc.health.v1), which requires no permission. */
 final class GrpcHealthCheck {
-    /**
-     * Parses the response's first field, an enum, as the integer that it is on the wire. gRPC's own classes for these
-     * messages are not on the CLI's class path.
-     */
-    private static final Method<Empty, Int32Value> CHECK =
-            new Method<>("/grpc.health.v1.Health/Check", Int32Value.parser(), Method.Effect.READ);
+    private static final MethodDescriptor<Empty, Int32Value> CHECK = MethodDescriptor.newBuilder(
+                    ProtoUtils.marshaller(Empty.getDefaultInstance()),
+                    ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
+            .setFullMethodName("grpc.health.v1.Health/Check")
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setSafe(true)
+            .build();
 
     private static final int SERVING = 1;
 

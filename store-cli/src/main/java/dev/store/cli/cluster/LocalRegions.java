@@ -1,9 +1,9 @@
 package dev.store.cli.cluster;
 
 import dev.store.api.v1.RegionLink;
+import dev.store.api.v1.RegionsGrpc;
 import dev.store.api.v1.SetLinkRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.RegionMethods;
 import dev.store.cli.contextfile.ClusterContext;
 import dev.store.cli.contextfile.ClusterContexts;
 import dev.store.cli.contextfile.ContextsFile;
@@ -110,7 +110,7 @@ record LocalRegions(Path directory, List<String> names) {
                         .endpoints()
                         .forEach(endpoint -> link.addEndpoints(endpoint.toString()));
                 var _ = client.unary(
-                        RegionMethods.setLink(),
+                        RegionsGrpc.getSetLinkMethod(),
                         SetLinkRequest.newBuilder().setLink(link).build());
             }
         }

@@ -2,20 +2,21 @@ package dev.store.cli.cluster;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.files.AtomicFiles;
 import dev.store.api.tls.TlsFiles;
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.CreateTokenRequest;
 import dev.store.api.v1.RevokeTokenRequest;
 import dev.store.api.v1.SetAccessModeRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Credentials;
 import dev.store.cli.certificates.CertificateDirectory;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -115,7 +116,7 @@ final class LocalSecurity {
         }
         try (BlockingClient client = new BlockingClient(layout.endpoints(), credentials(), TIMEOUT_MILLIS)) {
             var _ = client.unary(
-                    AccessMethods.setMode(),
+                    AccessGrpc.getSetAccessModeMethod(),
                     SetAccessModeRequest.newBuilder()
                             .setMode(AccessMode.ACCESS_MODE_ENFORCE)
                             .build());
@@ -124,13 +125,8 @@ final class LocalSecurity {
     }
 
     private void savePendingToken(String secret) throws IOException {
-        Path part = Files.createTempFile(
-                directory,
-                ADMINISTRATOR,
-                ".part",
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.writeString(part, secret + "\n");
-        Files.move(part, pendingToken(), StandardCopyOption.ATOMIC_MOVE);
+        AtomicFiles.replace(
+                pendingToken(), (secret + "\n").getBytes(StandardCharsets.UTF_8), AtomicFiles.Option.PRIVATE);
     }
 
     private static String newToken(BlockingClient client) {
@@ -139,16 +135,16 @@ final class LocalSecurity {
                 .addRoles(ADMINISTRATOR)
                 .build();
         try {
-            return client.unary(AccessMethods.createToken(), request).getSecret();
+            return client.unary(AccessGrpc.getCreateTokenMethod(), request).getSecret();
         } catch (StoreException e) {
             if (e.code() != ErrorCode.TOKEN_EXISTS) {
                 throw e;
             }
             // The token is left over from a start that was interrupted before it saved the secret.
             var _ = client.unary(
-                    AccessMethods.revokeToken(),
+                    AccessGrpc.getRevokeTokenMethod(),
                     RevokeTokenRequest.newBuilder().setName(ADMINISTRATOR).build());
-            return client.unary(AccessMethods.createToken(), request).getSecret();
+            return client.unary(AccessGrpc.getCreateTokenMethod(), request).getSecret();
         }
     }
 }

@@ -2,11 +2,11 @@ package dev.store.cli.cluster;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Credentials;
-import dev.store.cli.call.Methods;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +27,11 @@ record NodeState(LocalNode node, long pid, @Nullable StatusResponse status, bool
 
     static NodeState query(LocalNode node, long pid, Credentials credentials) {
         try (BlockingClient client = new BlockingClient(List.of(node.endpoint()), credentials, TIMEOUT_MILLIS)) {
-            return new NodeState(node, pid, client.unary(Methods.status(), StatusRequest.getDefaultInstance()), false);
+            return new NodeState(
+                    node,
+                    pid,
+                    client.unary(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()),
+                    false);
         } catch (StoreException e) {
             boolean denied = e.code() == ErrorCode.PERMISSION_DENIED || e.code() == ErrorCode.UNAUTHENTICATED;
             return new NodeState(node, pid, null, denied && serving(node, credentials));

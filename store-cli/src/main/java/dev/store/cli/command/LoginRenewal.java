@@ -3,8 +3,8 @@ package dev.store.cli.command;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.files.FileAccess;
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.RenewOidcLoginRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Credentials;
 import dev.store.cli.call.Endpoint;
@@ -79,7 +79,7 @@ final class LoginRenewal implements Supplier<String> {
         try (BlockingClient client = new BlockingClient(members, anonymous, TIMEOUT_MILLIS)) {
             login.save(
                     saved.provider(),
-                    client.unary(AccessMethods.renewOidcLogin(), request).getTokens());
+                    client.unary(AccessGrpc.getRenewOidcLoginMethod(), request).getTokens());
         } catch (StoreException e) {
             long now = System.currentTimeMillis();
             if (now >= saved.expiresAtMs()) {

@@ -1,7 +1,7 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ReviewGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ReviewMethods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -18,6 +18,6 @@ final class ConfigApprovalApprove extends ConfigApprovalDecision {
 
     @Override
     protected int run(BlockingClient client) throws IOException {
-        return decide(client, ReviewMethods.approve());
+        return decide(client, ReviewGrpc.getApproveMethod());
     }
 }

@@ -5,12 +5,12 @@ import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ReviewDecisionRequest;
 import dev.store.api.v1.ReviewDecisionResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Method;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
+import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -36,7 +36,7 @@ abstract class ConfigApprovalDecision extends CallCommand {
         super(context);
     }
 
-    final int decide(BlockingClient client, Method<ReviewDecisionRequest, ReviewDecisionResponse> method)
+    final int decide(BlockingClient client, MethodDescriptor<ReviewDecisionRequest, ReviewDecisionResponse> method)
             throws IOException {
         ReviewDecisionResponse response = client.unary(
                 method,

@@ -1,10 +1,10 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.v1.ChangeRequest;
+import dev.store.api.v1.ReviewGrpc;
 import dev.store.api.v1.ReviewListRequest;
 import dev.store.api.v1.ReviewListResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ReviewMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -51,7 +51,7 @@ final class ConfigApprovalList extends CallCommand {
         ReviewListResponse page;
         do {
             request.setBeforeId(all.isEmpty() ? 0 : all.get(all.size() - 1).getId());
-            page = client.unary(ReviewMethods.list(), request.build());
+            page = client.unary(ReviewGrpc.getListMethod(), request.build());
             all.addAll(page.getRequestsList());
         } while (page.getMore());
         Listing<ChangeRequest> requests = listing("requests", COLUMNS);

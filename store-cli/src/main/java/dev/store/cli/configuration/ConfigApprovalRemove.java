@@ -1,8 +1,8 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ReviewGrpc;
 import dev.store.api.v1.ReviewRuleResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ReviewMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -24,7 +24,7 @@ final class ConfigApprovalRemove extends CallCommand {
 
     @Override
     protected int run(BlockingClient client) throws IOException {
-        ReviewRuleResponse response = client.unary(ReviewMethods.deleteRule(), target.request(namespace()));
+        ReviewRuleResponse response = client.unary(ReviewGrpc.getDeleteRuleMethod(), target.request(namespace()));
         ContentWarnings.fromServer(context, response.getWarningsList());
         return printConfirmation("approval rule of " + target.describe() + " removed", response.getHeader());
     }

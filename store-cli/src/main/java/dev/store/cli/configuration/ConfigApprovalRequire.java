@@ -1,8 +1,8 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ReviewGrpc;
 import dev.store.api.v1.ReviewRuleResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ReviewMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -38,7 +38,7 @@ final class ConfigApprovalRequire extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         ReviewRuleResponse response = client.unary(
-                ReviewMethods.setRule(),
+                ReviewGrpc.getSetRuleMethod(),
                 target.request(namespace()).toBuilder()
                         .setWithReferences(withReferences)
                         .addAllAllow(allow.harms)

@@ -1,10 +1,10 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ReviewGrpc;
 import dev.store.api.v1.ReviewListRulesRequest;
 import dev.store.api.v1.ReviewListRulesResponse;
 import dev.store.api.v1.ReviewRule;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ReviewMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -41,7 +41,7 @@ final class ConfigApprovalRules extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         ReviewListRulesResponse response = client.unary(
-                ReviewMethods.listRules(),
+                ReviewGrpc.getListRulesMethod(),
                 ReviewListRulesRequest.newBuilder()
                         .setNamespace(namespace())
                         .setRead(read.options())

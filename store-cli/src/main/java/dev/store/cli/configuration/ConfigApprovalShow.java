@@ -4,8 +4,8 @@ import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ReviewDiff;
 import dev.store.api.v1.ReviewGetRequest;
 import dev.store.api.v1.ReviewGetResponse;
+import dev.store.api.v1.ReviewGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ReviewMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ReadFlags;
@@ -43,7 +43,7 @@ final class ConfigApprovalShow extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         ReviewGetResponse response = client.unary(
-                ReviewMethods.get(),
+                ReviewGrpc.getGetMethod(),
                 ReviewGetRequest.newBuilder()
                         .setNamespace(namespace())
                         .setRead(read.options())

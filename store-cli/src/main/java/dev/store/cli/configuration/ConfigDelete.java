@@ -3,9 +3,9 @@ package dev.store.cli.configuration;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteResponse;
 import dev.store.api.v1.ConfigDeletion;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -74,7 +74,8 @@ final class ConfigDelete extends CallCommand {
         ConfigDeleteResponse response = protection.send(
                 context,
                 confirmed -> client.unary(
-                        ConfigMethods.delete(), request.addAllAllow(confirmed).build()),
+                        ConfigGrpc.getDeleteMethod(),
+                        request.addAllAllow(confirmed).build()),
                 ConfigDeleteResponse::getWarningsList);
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), false);
         return ExitCode.OK;

@@ -2,8 +2,8 @@ package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigDiffRequest;
 import dev.store.api.v1.ConfigDiffResponse;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ReadFlags;
@@ -57,7 +57,7 @@ final class ConfigDiff extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         ConfigDiffResponse response = client.unary(
-                ConfigMethods.diff(),
+                ConfigGrpc.getDiffMethod(),
                 ConfigDiffRequest.newBuilder()
                         .setNamespace(namespace())
                         .setRead(read.options())

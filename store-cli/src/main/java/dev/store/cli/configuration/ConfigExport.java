@@ -4,11 +4,11 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigListResponse;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -66,7 +66,7 @@ final class ConfigExport extends CallCommand {
         int count = 0;
         boolean more = true;
         while (more) {
-            ConfigListResponse page = client.unary(ConfigMethods.list(), request.build());
+            ConfigListResponse page = client.unary(ConfigGrpc.getListMethod(), request.build());
             for (ConfigEntry entry : page.getEntriesList()) {
                 request.setAfter(entry.getKey());
                 if (entry.getSecret() && !reveal) {
@@ -101,7 +101,7 @@ final class ConfigExport extends CallCommand {
         return !entry.getMasked() && entry.getContent().size() == entry.getSizeBytes()
                 ? entry
                 : client.unary(
-                                ConfigMethods.get(),
+                                ConfigGrpc.getGetMethod(),
                                 ConfigGetRequest.newBuilder()
                                         .setNamespace(namespace())
                                         .setKey(entry.getKey())

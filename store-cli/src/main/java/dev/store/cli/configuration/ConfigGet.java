@@ -3,8 +3,8 @@ package dev.store.cli.configuration;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigGetResponse;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ReadFlags;
@@ -67,7 +67,7 @@ final class ConfigGet extends CallCommand {
         if (identity.given()) {
             request.setSeenBy(identity.instance());
         }
-        ConfigGetResponse response = client.unary(ConfigMethods.get(), request.build());
+        ConfigGetResponse response = client.unary(ConfigGrpc.getGetMethod(), request.build());
         if (json()) {
             Json json = new Json()
                     .object()

@@ -1,8 +1,8 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigGrayResponse;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -24,7 +24,7 @@ final class ConfigGrayAbort extends ConfigGrayChange {
                 entry,
                 protection.send(
                         context,
-                        confirmed -> client.unary(ConfigMethods.abortGray(), endRequest(entry, confirmed)),
+                        confirmed -> client.unary(ConfigGrpc.getAbortGrayMethod(), endRequest(entry, confirmed)),
                         ConfigGrayResponse::getWarningsList),
                 "aborted");
     }

@@ -2,9 +2,9 @@ package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigGray;
 import dev.store.api.v1.ConfigGrayRule;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigListGraysRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -48,7 +48,7 @@ final class ConfigGrayList extends CallCommand {
     protected int run(BlockingClient client) throws IOException {
         Listing<ConfigGray> grays = listing("grays", COLUMNS);
         grays.add(client.unary(
-                        ConfigMethods.listGrays(),
+                        ConfigGrpc.getListGraysMethod(),
                         ConfigListGraysRequest.newBuilder()
                                 .setNamespace(namespace())
                                 .setRead(read.options())

@@ -3,9 +3,9 @@ package dev.store.cli.configuration;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigGrayResponse;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
 import dev.store.cli.error.ExitCode;
@@ -89,7 +89,7 @@ final class ConfigGrayPromote extends ConfigGrayChange {
         }
         ConfigGrayResponse response = protection.send(
                 context,
-                confirmed -> client.unary(ConfigMethods.promoteGray(), request(tested, confirmed)),
+                confirmed -> client.unary(ConfigGrpc.getPromoteGrayMethod(), request(tested, confirmed)),
                 ConfigGrayResponse::getWarningsList);
         int code = print(entry, response, "promoted");
         late = millis > 0 ? rolloutStatus.await(deadline + soakNanos, false) : "";

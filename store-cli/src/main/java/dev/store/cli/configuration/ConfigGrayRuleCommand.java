@@ -1,10 +1,10 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigGrayResponse;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -37,7 +37,7 @@ final class ConfigGrayRuleCommand extends ConfigGrayChange {
         ConfigGrayResponse response = protection.send(
                 context,
                 confirmed -> client.unary(
-                        ConfigMethods.startGray(),
+                        ConfigGrpc.getStartGrayMethod(),
                         request.addAllAllow(confirmed).build()),
                 ConfigGrayResponse::getWarningsList);
         return print(entry, response, "gray");

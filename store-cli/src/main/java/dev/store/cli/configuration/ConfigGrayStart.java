@@ -2,10 +2,10 @@ package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigGrayResponse;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -84,7 +84,7 @@ final class ConfigGrayStart extends ConfigGrayChange {
         ConfigGrayResponse response = protection.send(
                 context,
                 confirmed -> client.unary(
-                        ConfigMethods.startGray(),
+                        ConfigGrpc.getStartGrayMethod(),
                         request.setDraft(draft).addAllAllow(confirmed).build()),
                 ConfigGrayResponse::getWarningsList);
 

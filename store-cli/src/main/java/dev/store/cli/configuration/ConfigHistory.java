@@ -2,10 +2,10 @@ package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ConfigHistoryResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -51,7 +51,7 @@ public final class ConfigHistory extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         ConfigHistoryResponse response = client.unary(
-                ConfigMethods.history(),
+                ConfigGrpc.getHistoryMethod(),
                 ConfigHistoryRequest.newBuilder()
                         .setNamespace(namespace())
                         .setRead(read.options())

@@ -7,6 +7,7 @@ import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigApplyResponse;
 import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigPublishRequest;
@@ -14,7 +15,6 @@ import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigSource;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -171,7 +171,7 @@ final class ConfigImport extends CallCommand {
             ConfigPublishRequest.Builder request = LocalPlanner.publish(namespace(), template, batch);
             writes.add(form.apply(ReviewChange.newBuilder().setPublish(request).build()));
             ConfigPublishResponse response = client.unary(
-                    ConfigMethods.publish(),
+                    ConfigGrpc.getPublishMethod(),
                     // The target of a reference may be in another batch.
                     request.setDryRun(true)
                             .addAllow(Harm.BROKEN_REFERENCES.id())

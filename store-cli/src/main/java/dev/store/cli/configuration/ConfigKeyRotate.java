@@ -1,9 +1,9 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigRotateKeyRequest;
 import dev.store.api.v1.ConfigRotateKeyResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -26,7 +26,7 @@ final class ConfigKeyRotate extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         ConfigRotateKeyResponse response =
-                client.unary(ConfigMethods.rotateKey(), ConfigRotateKeyRequest.getDefaultInstance());
+                client.unary(ConfigGrpc.getRotateKeyMethod(), ConfigRotateKeyRequest.getDefaultInstance());
         ContentWarnings.fromServer(context, response.getWarningsList());
         return printConfirmation("master key " + response.getFingerprint() + " is in use", response.getHeader());
     }

@@ -2,10 +2,10 @@ package dev.store.cli.configuration;
 
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigListResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -78,7 +78,7 @@ final class ConfigList extends CallCommand {
         Listing<ConfigEntry> entries = listing("entries", COLUMNS);
         boolean more = true;
         while (more) {
-            ConfigListResponse page = client.unary(ConfigMethods.list(), request.build());
+            ConfigListResponse page = client.unary(ConfigGrpc.getListMethod(), request.build());
             entries.add(page.getEntriesList());
             more = page.getMore();
             if (more) {

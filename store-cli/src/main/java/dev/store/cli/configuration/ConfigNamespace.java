@@ -5,13 +5,13 @@ import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigDiffRequest;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigListResponse;
 import dev.store.api.v1.ConfigListSchemasRequest;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.layouts.FileTree;
 import java.util.List;
@@ -67,7 +67,8 @@ record ConfigNamespace(BlockingClient client, String name, String title) impleme
             do {
                 // All pages show the revision of the first, so that they never mix two publications.
                 page = client.unary(
-                        ConfigMethods.list(), request.setRevision(revision).build());
+                        ConfigGrpc.getListMethod(),
+                        request.setRevision(revision).build());
                 revision = revision == 0 ? page.getHeader().getRevision() : revision;
                 bytes += page.getSerializedSize();
                 if (bytes > FileTree.MAX_BYTES) {
@@ -87,7 +88,7 @@ record ConfigNamespace(BlockingClient client, String name, String title) impleme
     /** Lists the schemas of a group, or of all groups if it is empty. */
     List<ConfigSchema> schemas(String group) {
         return client.unary(
-                        ConfigMethods.listSchemas(),
+                        ConfigGrpc.getListSchemasMethod(),
                         ConfigListSchemasRequest.newBuilder()
                                 .setNamespace(name)
                                 .setGroup(group)
@@ -106,7 +107,7 @@ record ConfigNamespace(BlockingClient client, String name, String title) impleme
 
     ConfigEntry get(ConfigKey key, long version) {
         return client.unary(
-                        ConfigMethods.get(),
+                        ConfigGrpc.getGetMethod(),
                         ConfigGetRequest.newBuilder()
                                 .setNamespace(name)
                                 .setKey(key)
@@ -118,7 +119,7 @@ record ConfigNamespace(BlockingClient client, String name, String title) impleme
     /** Returns the unified diff from a stored version to other content. */
     String diff(ConfigKey key, long version, ByteString content) {
         return client.unary(
-                        ConfigMethods.diff(),
+                        ConfigGrpc.getDiffMethod(),
                         ConfigDiffRequest.newBuilder()
                                 .setNamespace(name)
                                 .setKey(key)

@@ -2,11 +2,11 @@ package dev.store.cli.configuration;
 
 import dev.store.api.configuration.Harm;
 import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.NamedValues;
@@ -105,7 +105,8 @@ final class ConfigPublish extends CallCommand {
         ConfigPublishResponse response = protection.send(
                 context,
                 confirmed -> client.unary(
-                        ConfigMethods.publish(), request.addAllAllow(confirmed).build()),
+                        ConfigGrpc.getPublishMethod(),
+                        request.addAllAllow(confirmed).build()),
                 ConfigPublishResponse::getWarningsList);
 
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), dryRun);

@@ -1,10 +1,10 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigPurgeRequest;
 import dev.store.api.v1.ConfigPurgeResponse;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -51,7 +51,7 @@ final class ConfigPurge extends CallCommand {
                 .setKey(ConfigText.key(entry))
                 .setOverrideReason(review.overrideReason());
         ConfigPurgeResponse plan = client.unary(
-                ConfigMethods.purge(), request.clone().setDryRun(true).build());
+                ConfigGrpc.getPurgeMethod(), request.clone().setDryRun(true).build());
         if (!json()) {
             context.println("purge " + entry + ": " + plan.getVersions()
                     + (plan.getVersions() == 1 ? " version" : " versions") + (plan.getSchema() ? ", its schema" : "")
@@ -68,13 +68,14 @@ final class ConfigPurge extends CallCommand {
         if (!yes) {
             // The expected version does not cover the schema and the retention.
             ConfigPurgeResponse now = client.unary(
-                    ConfigMethods.purge(), request.clone().setDryRun(true).build());
+                    ConfigGrpc.getPurgeMethod(), request.clone().setDryRun(true).build());
             if ((now.getSchema() && !plan.getSchema()) || (now.getRetention() && !plan.getRetention())) {
                 throw ProtectionPrompt.outdatedPlan(entry + " has a new schema or retention");
             }
         }
         return print(client.unary(
-                ConfigMethods.purge(), request.setOperation(OperationIds.next()).build()));
+                ConfigGrpc.getPurgeMethod(),
+                request.setOperation(OperationIds.next()).build()));
     }
 
     private int print(ConfigPurgeResponse response) throws IOException {

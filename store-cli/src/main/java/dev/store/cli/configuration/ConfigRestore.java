@@ -6,12 +6,12 @@ import dev.store.api.plan.PlanSource;
 import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigSource;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.ExportedMessages;
 import dev.store.cli.command.RestorePlan;
@@ -111,7 +111,7 @@ public final class ConfigRestore implements RestorePlan {
                     .setGroup(groups.isEmpty() ? "" : groups.get(0))
                     .setLimit(1)
                     .build();
-            return client.unary(ConfigMethods.list(), request).getHeader().getClusterId();
+            return client.unary(ConfigGrpc.getListMethod(), request).getHeader().getClusterId();
         }
 
         private ConfigSelection selection() {

@@ -1,11 +1,11 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigRetention;
 import dev.store.api.v1.ConfigSetRetentionRequest;
 import dev.store.api.v1.ConfigSetRetentionResponse;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
@@ -78,7 +78,7 @@ final class ConfigRetentionCommand extends CallCommand {
         if (review.isRequest()) {
             return review.submit(this, client, ReviewChange.newBuilder().setSetRetention(request));
         }
-        ConfigSetRetentionResponse response = client.unary(ConfigMethods.setRetention(), request.build());
+        ConfigSetRetentionResponse response = client.unary(ConfigGrpc.getSetRetentionMethod(), request.build());
         return printConfirmation("retention of " + target + " set", response.getHeader());
     }
 }

@@ -1,10 +1,10 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigRollbackRequest;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -75,7 +75,8 @@ final class ConfigRollback extends CallCommand {
         ConfigPublishResponse response = protection.send(
                 context,
                 confirmed -> client.unary(
-                        ConfigMethods.rollback(), request.addAllAllow(confirmed).build()),
+                        ConfigGrpc.getRollbackMethod(),
+                        request.addAllAllow(confirmed).build()),
                 ConfigPublishResponse::getWarningsList);
         ConfigText.printOutcomes(this, response.getHeader().getRevision(), response.getOutcomesList(), false);
         return ExitCode.OK;

@@ -1,9 +1,9 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -37,7 +37,7 @@ final class ConfigSchemaDelete extends CallCommand {
         if (review.isRequest()) {
             return review.submit(this, client, ReviewChange.newBuilder().setDeleteSchema(request));
         }
-        var response = client.unary(ConfigMethods.deleteSchema(), request);
+        var response = client.unary(ConfigGrpc.getDeleteSchemaMethod(), request);
         return printConfirmation("schema of " + target + " deleted", response.getHeader());
     }
 }

@@ -2,10 +2,10 @@ package dev.store.cli.configuration;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigListSchemasRequest;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -26,7 +26,7 @@ final class ConfigSchemaGet extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         for (ConfigSchema schema : client.unary(
-                        ConfigMethods.listSchemas(),
+                        ConfigGrpc.getListSchemasMethod(),
                         ConfigListSchemasRequest.newBuilder()
                                 .setNamespace(namespace())
                                 .setGroup(ConfigTarget.of(target).group())

@@ -1,9 +1,9 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigListSchemasRequest;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -43,7 +43,7 @@ final class ConfigSchemaList extends CallCommand {
     protected int run(BlockingClient client) throws IOException {
         Listing<ConfigSchema> schemas = listing("schemas", COLUMNS);
         schemas.add(client.unary(
-                        ConfigMethods.listSchemas(),
+                        ConfigGrpc.getListSchemasMethod(),
                         ConfigListSchemasRequest.newBuilder()
                                 .setNamespace(namespace())
                                 .setRead(read.options())

@@ -1,12 +1,12 @@
 package dev.store.cli.configuration;
 
 import dev.store.api.Limits;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigSetSchemaResponse;
 import dev.store.api.v1.ConfigViolation;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Input;
@@ -81,7 +81,7 @@ final class ConfigSchemaSet extends CallCommand {
         if (review.isRequest() && !dryRun) {
             return review.submit(this, client, ReviewChange.newBuilder().setSetSchema(request));
         }
-        ConfigSetSchemaResponse response = client.unary(ConfigMethods.setSchema(), request);
+        ConfigSetSchemaResponse response = client.unary(ConfigGrpc.getSetSchemaMethod(), request);
         ContentWarnings.fromServer(context, response.getWarningsList());
         if (dryRun) {
             return violations(response);

@@ -1,10 +1,10 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigMatch;
 import dev.store.api.v1.ConfigSearchRequest;
 import dev.store.api.v1.ConfigSearchResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -75,7 +75,7 @@ final class ConfigSearch extends CallCommand {
         Listing<ConfigMatch> matches = listing("matches", COLUMNS);
         boolean more = true;
         while (more) {
-            ConfigSearchResponse page = client.unary(ConfigMethods.search(), request.build());
+            ConfigSearchResponse page = client.unary(ConfigGrpc.getSearchMethod(), request.build());
             matches.add(page.getMatchesList());
             request.setAfter(page.getLast()).setAfterLine(page.getLastLine());
             more = page.getMore();

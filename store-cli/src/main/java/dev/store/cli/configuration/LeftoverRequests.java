@@ -3,8 +3,8 @@ package dev.store.cli.configuration;
 import dev.store.api.error.StoreException;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ChangeRequest;
+import dev.store.api.v1.ReviewGrpc;
 import dev.store.api.v1.ReviewListRequest;
-import dev.store.cli.call.ReviewMethods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -43,7 +43,7 @@ final class LeftoverRequests {
         try {
             while (true) {
                 List<ChangeRequest> page = target.client()
-                        .unary(ReviewMethods.list(), request.build())
+                        .unary(ReviewGrpc.getListMethod(), request.build())
                         .getRequestsList();
                 if (page.isEmpty()) {
                     return all;

@@ -14,6 +14,7 @@ import dev.store.api.v1.ConfigDeleteSchemaRequest;
 import dev.store.api.v1.ConfigDeletion;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanItem.Action;
@@ -26,10 +27,9 @@ import dev.store.api.v1.ConfigSchemaChange;
 import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigViolation;
 import dev.store.api.v1.ReviewChange;
+import dev.store.api.v1.ReviewGrpc;
 import dev.store.api.v1.ReviewListRulesRequest;
 import dev.store.api.v1.ReviewRule;
-import dev.store.cli.call.ConfigMethods;
-import dev.store.cli.call.ReviewMethods;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -126,7 +126,7 @@ final class LocalPlanner {
     private void validate(ConfigSchemaChange schema, Set<ConfigKey> changed, ConfigApplyRequest all) {
         List<ConfigViolation> violations = target.client()
                 .unary(
-                        ConfigMethods.setSchema(),
+                        ConfigGrpc.getSetSchemaMethod(),
                         setSchema(schema).setDryRun(true).build())
                 .getViolationsList();
         if (violations.isEmpty()) {
@@ -167,7 +167,7 @@ final class LocalPlanner {
                             .setName(schema.getName())
                             .setSchema(schema.getSchema())));
             warnings.addAll(target.client()
-                    .unary(ConfigMethods.publish(), request.build())
+                    .unary(ConfigGrpc.getPublishMethod(), request.build())
                     .getWarningsList());
         }
     }
@@ -266,7 +266,7 @@ final class LocalPlanner {
     private Set<String> ruledGroups() {
         ReviewListRulesRequest request =
                 ReviewListRulesRequest.newBuilder().setNamespace(target.name()).build();
-        return target.client().unary(ReviewMethods.listRules(), request).getRulesList().stream()
+        return target.client().unary(ReviewGrpc.getListRulesMethod(), request).getRulesList().stream()
                 .map(ReviewRule::getGroup)
                 .collect(Collectors.toSet());
     }

@@ -7,12 +7,12 @@ import dev.store.api.error.StoreException;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.ConfigApplyRequest;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigPlanResponse;
 import dev.store.api.v1.ConfigSource;
 import dev.store.api.v1.ReviewChange;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,7 +106,7 @@ record PlanClient(
                 .setSource(parts.get(0));
         List<ConfigPlanItem> items = new ArrayList<>();
         for (int sent = 0; sent < SENDS_PER_PART * parts.size(); ) {
-            ConfigPlanResponse response = target.client().unary(ConfigMethods.plan(), request.build());
+            ConfigPlanResponse response = target.client().unary(ConfigGrpc.getPlanMethod(), request.build());
             request.clearSource();
             if (response.hasMissingPart()) {
                 request.setPart(response.getMissingPart()).setSource(parts.get(response.getMissingPart()));

@@ -7,17 +7,17 @@ import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigApplyResponse;
 import dev.store.api.v1.ConfigDeleteResponse;
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.OperationId;
 import dev.store.api.v1.ReviewChange;
+import dev.store.api.v1.ReviewGrpc;
 import dev.store.api.v1.ReviewSubmitRequest;
 import dev.store.api.v1.ReviewSubmitResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
-import dev.store.cli.call.ReviewMethods;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
 import dev.store.cli.error.ExitCode;
@@ -127,25 +127,28 @@ final class PlanExecutor {
         if (write.hasApply()) {
             ConfigApplyRequest.Builder request = write.getApply().toBuilder();
             return client.unary(
-                    ConfigMethods.apply(), request.setOperation(operation).build());
+                    ConfigGrpc.getApplyMethod(), request.setOperation(operation).build());
         } else if (write.hasPublish()) {
             ConfigPublishRequest.Builder request = write.getPublish().toBuilder();
             ConfigPublishResponse response = client.unary(
-                    ConfigMethods.publish(), request.setOperation(operation).build());
+                    ConfigGrpc.getPublishMethod(),
+                    request.setOperation(operation).build());
             result.setHeader(response.getHeader()).addAllOutcomes(response.getOutcomesList());
         } else if (write.hasDelete()) {
             ConfigDeleteResponse response = client.unary(
-                    ConfigMethods.delete(),
+                    ConfigGrpc.getDeleteMethod(),
                     write.getDelete().toBuilder().setOperation(operation).build());
             result.setHeader(response.getHeader()).addAllWarnings(response.getWarningsList());
         } else if (write.hasSetSchema()) {
             ConfigSetSchemaRequest request =
                     write.getSetSchema().toBuilder().setOperation(operation).build();
-            result.setHeader(client.unary(ConfigMethods.setSchema(), request).getHeader());
+            result.setHeader(
+                    client.unary(ConfigGrpc.getSetSchemaMethod(), request).getHeader());
         } else {
             ConfigDeleteSchemaRequest request =
                     write.getDeleteSchema().toBuilder().setOperation(operation).build();
-            result.setHeader(client.unary(ConfigMethods.deleteSchema(), request).getHeader());
+            result.setHeader(
+                    client.unary(ConfigGrpc.getDeleteSchemaMethod(), request).getHeader());
         }
         return result.build();
     }
@@ -153,7 +156,7 @@ final class PlanExecutor {
     private void submit(ReviewChange write) {
         ReviewSubmitResponse response = target.client()
                 .unary(
-                        ReviewMethods.submit(),
+                        ReviewGrpc.getSubmitMethod(),
                         ReviewSubmitRequest.newBuilder()
                                 .setNamespace(target.name())
                                 .setOperation(OperationIds.next())

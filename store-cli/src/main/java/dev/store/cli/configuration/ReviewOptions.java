@@ -2,10 +2,10 @@ package dev.store.cli.configuration;
 
 import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ReviewChange;
+import dev.store.api.v1.ReviewGrpc;
 import dev.store.api.v1.ReviewSubmitRequest;
 import dev.store.api.v1.ReviewSubmitResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ReviewMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.OperationIds;
 import dev.store.cli.error.ExitCode;
@@ -58,7 +58,7 @@ public final class ReviewOptions {
         boolean any = false;
         for (ReviewChange change : changes) {
             ReviewSubmitResponse response = client.unary(
-                    ReviewMethods.submit(),
+                    ReviewGrpc.getSubmitMethod(),
                     ReviewSubmitRequest.newBuilder()
                             .setNamespace(command.namespace())
                             .setOperation(OperationIds.next())

@@ -3,11 +3,11 @@ package dev.store.cli.configuration;
 import dev.store.api.configuration.Receipts;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigReceiptsRequest;
 import dev.store.api.v1.ConfigReceiptsResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.print.Text;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -44,7 +44,7 @@ final class RolloutStatus {
 
     ConfigReceiptsResponse fetch() {
         return client.unary(
-                ConfigMethods.receipts(),
+                ConfigGrpc.getReceiptsMethod(),
                 ConfigReceiptsRequest.newBuilder()
                         .setNamespace(namespace)
                         .setKey(ConfigText.key(entry))

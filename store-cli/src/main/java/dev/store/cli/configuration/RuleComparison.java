@@ -1,13 +1,13 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigListGraysRequest;
 import dev.store.api.v1.ConfigListRequest;
+import dev.store.api.v1.ReviewGrpc;
 import dev.store.api.v1.ReviewListRulesRequest;
 import dev.store.api.v1.ReviewRule;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
-import dev.store.cli.call.ReviewMethods;
 import dev.store.cli.command.ExportedMessages;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ public final class RuleComparison {
             ReviewListRulesRequest request =
                     ReviewListRulesRequest.newBuilder().setNamespace(namespace).build();
             for (ReviewRule present :
-                    client.unary(ReviewMethods.listRules(), request).getRulesList()) {
+                    client.unary(ReviewGrpc.getListRulesMethod(), request).getRulesList()) {
                 rules.removeIf(rule -> rule.getGroup().equals(present.getGroup())
                         && (present.getWithReferences() || !rule.getWithReferences()));
             }
@@ -39,7 +39,7 @@ public final class RuleComparison {
         if (!canaries.isEmpty()) {
             ConfigListGraysRequest request =
                     ConfigListGraysRequest.newBuilder().setNamespace(namespace).build();
-            client.unary(ConfigMethods.listGrays(), request)
+            client.unary(ConfigGrpc.getListGraysMethod(), request)
                     .getGraysList()
                     .forEach(canary -> canaries.remove(canary.getKey()));
         }
@@ -65,7 +65,7 @@ public final class RuleComparison {
                 .setDeleted(true)
                 .setLimit(1)
                 .build();
-        return client.unary(ConfigMethods.list(), request).getEntriesList().stream()
+        return client.unary(ConfigGrpc.getListMethod(), request).getEntriesList().stream()
                 .anyMatch(entry -> key.getName().isEmpty() || entry.getKey().equals(key));
     }
 }

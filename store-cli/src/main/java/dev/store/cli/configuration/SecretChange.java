@@ -4,9 +4,9 @@ import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.SecretEncoding;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
 import java.util.List;
@@ -35,7 +35,7 @@ final class SecretChange {
                 .addAllAllow(Harm.ids())
                 .build();
         try {
-            return client.unary(ConfigMethods.publish(), dryRun).getWarningsList().stream()
+            return client.unary(ConfigGrpc.getPublishMethod(), dryRun).getWarningsList().stream()
                     .filter(warning -> warning.contains(SecretEncoding.BECOMES_SECRET))
                     .toList();
         } catch (StoreException e) {

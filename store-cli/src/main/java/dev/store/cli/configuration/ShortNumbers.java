@@ -2,11 +2,11 @@ package dev.store.cli.configuration;
 
 import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigHistoryRequest;
+import dev.store.api.v1.ReviewGrpc;
 import dev.store.api.v1.ReviewListRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
-import dev.store.cli.call.ReviewMethods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongFunction;
@@ -26,7 +26,7 @@ final class ShortNumbers {
                 given,
                 before -> client
                         .unary(
-                                ConfigMethods.history(),
+                                ConfigGrpc.getHistoryMethod(),
                                 ConfigHistoryRequest.newBuilder()
                                         .setNamespace(namespace)
                                         .setKey(ConfigText.key(entry))
@@ -44,7 +44,7 @@ final class ShortNumbers {
                 given,
                 before -> client
                         .unary(
-                                ReviewMethods.list(),
+                                ReviewGrpc.getListMethod(),
                                 ReviewListRequest.newBuilder()
                                         .setNamespace(namespace)
                                         .setClosed(true)

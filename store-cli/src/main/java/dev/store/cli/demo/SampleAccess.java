@@ -3,6 +3,7 @@ package dev.store.cli.demo;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.ChangeRoleRequest;
 import dev.store.api.v1.ChangeUserRequest;
@@ -12,10 +13,9 @@ import dev.store.api.v1.DeleteUserRequest;
 import dev.store.api.v1.Grant;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.Quota;
+import dev.store.api.v1.QuotasGrpc;
 import dev.store.api.v1.RevokeTokenRequest;
 import dev.store.api.v1.SetQuotaRequest;
-import dev.store.cli.call.AccessMethods;
-import dev.store.cli.call.QuotaMethods;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +53,7 @@ final class SampleAccess {
                         write(configuration, "payments/"),
                         write(locks, "payments/")));
         USERS.forEach((user, roles) -> calls.call(
-                AccessMethods.changeUser(),
+                AccessGrpc.getChangeUserMethod(),
                 ChangeUserRequest.newBuilder()
                         .setName(user)
                         .setCreate(true)
@@ -61,7 +61,7 @@ final class SampleAccess {
                         .addAllAddRoles(roles)
                         .build()));
         calls.call(
-                AccessMethods.createToken(),
+                AccessGrpc.getCreateTokenMethod(),
                 CreateTokenRequest.newBuilder()
                         .setName(TOKEN)
                         .addRoles(DEPLOYER)
@@ -72,18 +72,18 @@ final class SampleAccess {
 
     static void clear(SampleCalls calls) {
         calls.callIgnoring(
-                AccessMethods.revokeToken(),
+                AccessGrpc.getRevokeTokenMethod(),
                 RevokeTokenRequest.newBuilder().setName(TOKEN).build(),
                 ErrorCode.TOKEN_NOT_FOUND);
         for (String user : USERS.keySet()) {
             calls.callIgnoring(
-                    AccessMethods.deleteUser(),
+                    AccessGrpc.getDeleteUserMethod(),
                     DeleteUserRequest.newBuilder().setName(user).build(),
                     ErrorCode.USER_NOT_FOUND);
         }
         for (String role : List.of(PAYMENTS, READER, DEPLOYER)) {
             calls.callIgnoring(
-                    AccessMethods.deleteRole(),
+                    AccessGrpc.getDeleteRoleMethod(),
                     DeleteRoleRequest.newBuilder().setName(role).build(),
                     ErrorCode.ROLE_NOT_FOUND);
         }
@@ -92,7 +92,7 @@ final class SampleAccess {
 
     private static void quota(SampleCalls calls, Quota.Builder quota) {
         calls.call(
-                QuotaMethods.set(),
+                QuotasGrpc.getSetQuotaMethod(),
                 SetQuotaRequest.newBuilder()
                         .setNamespace(calls.namespace())
                         .setQuota(quota)
@@ -103,7 +103,7 @@ final class SampleAccess {
         ChangeRoleRequest.Builder request =
                 ChangeRoleRequest.newBuilder().setName(name).setCreate(true);
         grants.forEach(grant -> request.addAddGrants(grant.setNamespace(calls.namespace())));
-        calls.call(AccessMethods.changeRole(), request.build());
+        calls.call(AccessGrpc.getChangeRoleMethod(), request.build());
     }
 
     private static Grant.Builder read(AccessKind kind) {

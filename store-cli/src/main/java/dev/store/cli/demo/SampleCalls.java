@@ -1,22 +1,21 @@
 package dev.store.cli.demo;
 
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Method;
+import io.grpc.MethodDescriptor;
 import java.util.List;
 
 /** Sends the requests that create and remove the sample data in one namespace. */
 record SampleCalls(BlockingClient client, String namespace) {
-    <Q extends MessageLite, R extends MessageLite> R call(Method<Q, R> method, Q request) {
+    <Q extends MessageLite, R extends MessageLite> R call(MethodDescriptor<Q, R> method, Q request) {
         return client.unary(method, request);
     }
 
     /** Sends a request whose effect may already be in place, which the cluster reports with one of the codes. */
     <Q extends MessageLite, R extends MessageLite> void callIgnoring(
-            Method<Q, R> method, Q request, ErrorCode... codes) {
+            MethodDescriptor<Q, R> method, Q request, ErrorCode... codes) {
         try {
             client.unary(method, request);
         } catch (StoreException e) {
@@ -24,10 +23,5 @@ record SampleCalls(BlockingClient client, String namespace) {
                 throw e;
             }
         }
-    }
-
-    /** Describes a write that other commands send through the full Java client. */
-    static <Q extends MessageLite, R extends MessageLite> Method<Q, R> write(String path, Parser<R> responses) {
-        return new Method<>("/store.v1." + path, responses, Method.Effect.WRITE);
     }
 }

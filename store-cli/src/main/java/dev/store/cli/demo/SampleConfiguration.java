@@ -10,13 +10,13 @@ import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrayRule;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigType;
-import dev.store.cli.call.ConfigMethods;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +52,7 @@ final class SampleConfiguration {
     static void fill(SampleCalls calls) {
         List<ConfigKey> existing = calls
                 .call(
-                        ConfigMethods.list(),
+                        ConfigGrpc.getListMethod(),
                         ConfigListRequest.newBuilder()
                                 .setNamespace(calls.namespace())
                                 .build())
@@ -76,7 +76,7 @@ final class SampleConfiguration {
         }
         if (entry.schema() != null) {
             calls.call(
-                    ConfigMethods.setSchema(),
+                    ConfigGrpc.getSetSchemaMethod(),
                     ConfigSetSchemaRequest.newBuilder()
                             .setNamespace(calls.namespace())
                             .setGroup(entry.key().getGroup())
@@ -89,7 +89,7 @@ final class SampleConfiguration {
         if (entry.canary() != null) {
             Edit edit = entry.canary();
             calls.call(
-                    ConfigMethods.startGray(),
+                    ConfigGrpc.getStartGrayMethod(),
                     ConfigStartGrayRequest.newBuilder()
                             .setNamespace(calls.namespace())
                             .setDraft(draft(entry, content.replace(edit.from(), edit.to())))
@@ -112,7 +112,7 @@ final class SampleConfiguration {
 
     private static void publish(SampleCalls calls, ConfigDraft draft, String author, String reason) {
         calls.call(
-                ConfigMethods.publish(),
+                ConfigGrpc.getPublishMethod(),
                 ConfigPublishRequest.newBuilder()
                         .setNamespace(calls.namespace())
                         .addDrafts(draft)
@@ -124,7 +124,7 @@ final class SampleConfiguration {
     static void clear(SampleCalls calls) {
         for (Entry entry : ENTRIES) {
             calls.callIgnoring(
-                    ConfigMethods.abortGray(),
+                    ConfigGrpc.getAbortGrayMethod(),
                     ConfigEndGrayRequest.newBuilder()
                             .setNamespace(calls.namespace())
                             .setKey(entry.key())
@@ -132,7 +132,7 @@ final class SampleConfiguration {
                     ErrorCode.GRAY_NOT_FOUND,
                     ErrorCode.CONFIG_NOT_FOUND);
             calls.callIgnoring(
-                    ConfigMethods.delete(),
+                    ConfigGrpc.getDeleteMethod(),
                     ConfigDeleteRequest.newBuilder()
                             .setNamespace(calls.namespace())
                             .addDeletions(ConfigDeletion.newBuilder().setKey(entry.key()))
@@ -146,7 +146,7 @@ final class SampleConfiguration {
 
     private static void deleteSchema(SampleCalls calls, ConfigKey key) {
         calls.callIgnoring(
-                ConfigMethods.deleteSchema(),
+                ConfigGrpc.getDeleteSchemaMethod(),
                 ConfigDeleteSchemaRequest.newBuilder()
                         .setNamespace(calls.namespace())
                         .setGroup(key.getGroup())

@@ -2,20 +2,22 @@ package dev.store.cli.demo;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigListRequest;
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.GetRequest;
 import dev.store.api.v1.GetResponse;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.LeaseGrantRequest;
+import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseRevokeRequest;
 import dev.store.api.v1.ListQuotasRequest;
 import dev.store.api.v1.ListServicesRequest;
 import dev.store.api.v1.NamespaceUse;
+import dev.store.api.v1.QuotasGrpc;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
-import dev.store.cli.call.ConfigMethods;
-import dev.store.cli.call.Methods;
-import dev.store.cli.call.QuotaMethods;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.time.Duration;
@@ -73,7 +75,7 @@ final class SampleData {
 
     private Optional<String> marker() {
         GetResponse response = calls.call(
-                Methods.get(),
+                KVGrpc.getGetMethod(),
                 GetRequest.newBuilder()
                         .setNamespace(calls.namespace())
                         .setKey(ByteString.copyFromUtf8(MARKER))
@@ -100,10 +102,10 @@ final class SampleData {
                 .build();
         ListQuotasRequest quotas =
                 ListQuotasRequest.newBuilder().setNamespace(namespace).build();
-        if (calls.call(Methods.range(), keys).getResult().getEntriesCount() > 0
-                || calls.call(Methods.listServices(), services).getServicesCount() > 0
-                || calls.call(ConfigMethods.list(), entries).getEntriesCount() > 0
-                || calls.call(QuotaMethods.list(), quotas).getNamespacesList().stream()
+        if (calls.call(KVGrpc.getRangeMethod(), keys).getResult().getEntriesCount() > 0
+                || calls.call(DiscoveryGrpc.getListServicesMethod(), services).getServicesCount() > 0
+                || calls.call(ConfigGrpc.getListMethod(), entries).getEntriesCount() > 0
+                || calls.call(QuotasGrpc.getListQuotasMethod(), quotas).getNamespacesList().stream()
                         .anyMatch(NamespaceUse::hasQuota)) {
             throw new LocalFailure(
                     "LOCAL_FAILURE",
@@ -115,7 +117,7 @@ final class SampleData {
 
     private long grant(Duration timeToLive) {
         return calls.call(
-                        Methods.leaseGrant(),
+                        LeaseGrpc.getGrantMethod(),
                         LeaseGrantRequest.newBuilder()
                                 .setNamespace(calls.namespace())
                                 .setTtlMs(timeToLive.toMillis())
@@ -127,7 +129,7 @@ final class SampleData {
         for (String word : marker.split(" ", -1)) {
             if (word.matches("[0-9]{1,19}")) {
                 calls.callIgnoring(
-                        Methods.leaseRevoke(),
+                        LeaseGrpc.getRevokeMethod(),
                         LeaseRevokeRequest.newBuilder()
                                 .setNamespace(calls.namespace())
                                 .setLeaseId(Long.parseLong(word))

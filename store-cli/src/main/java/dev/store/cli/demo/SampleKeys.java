@@ -3,10 +3,10 @@ package dev.store.cli.demo;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.Delete;
 import dev.store.api.v1.DeleteRequest;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
-import dev.store.cli.call.Methods;
 import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +44,7 @@ final class SampleKeys {
 
     static void put(SampleCalls calls, String key, ByteString value, long lease) {
         calls.call(
-                Methods.put(),
+                KVGrpc.getPutMethod(),
                 PutRequest.newBuilder()
                         .setNamespace(calls.namespace())
                         .setPut(Put.newBuilder()
@@ -56,7 +56,7 @@ final class SampleKeys {
 
     static void delete(SampleCalls calls, String key) {
         calls.call(
-                Methods.delete(),
+                KVGrpc.getDeleteMethod(),
                 DeleteRequest.newBuilder()
                         .setNamespace(calls.namespace())
                         .setDelete(Delete.newBuilder()

@@ -3,7 +3,7 @@ package dev.store.cli.demo;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.LockMode;
 import dev.store.api.v1.LockRequest;
-import dev.store.api.v1.LockResponse;
+import dev.store.api.v1.LocksGrpc;
 import java.time.Duration;
 import java.util.List;
 
@@ -35,7 +35,7 @@ final class SampleLocks {
 
     static void lock(SampleCalls calls, LockRequest request, long lease, Duration wait) {
         calls.call(
-                SampleCalls.write("Locks/Lock", LockResponse.parser()),
+                LocksGrpc.getLockMethod(),
                 request.toBuilder()
                         .setNamespace(calls.namespace())
                         .setLeaseId(lease)

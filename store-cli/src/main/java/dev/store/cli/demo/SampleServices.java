@@ -4,16 +4,15 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.CheckState;
 import dev.store.api.v1.DeregisterRequest;
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.ForgetServiceRequest;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.Port;
 import dev.store.api.v1.RegisterRequest;
-import dev.store.api.v1.RegisterResponse;
 import dev.store.api.v1.ReportedCheck;
 import dev.store.api.v1.UpdateCheckRequest;
-import dev.store.cli.call.Methods;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -83,7 +82,7 @@ final class SampleServices {
     static void fill(SampleCalls calls) {
         for (Instance instance : instances()) {
             calls.call(
-                    SampleCalls.write("Discovery/Register", RegisterResponse.parser()),
+                    DiscoveryGrpc.getRegisterMethod(),
                     RegisterRequest.newBuilder()
                             .setNamespace(calls.namespace())
                             .setInstance(instance)
@@ -93,7 +92,7 @@ final class SampleServices {
             Failure failure = FAILURES.get(instance.getId());
             if (failure != null) {
                 calls.call(
-                        Methods.updateCheck(),
+                        DiscoveryGrpc.getUpdateCheckMethod(),
                         UpdateCheckRequest.newBuilder()
                                 .setNamespace(calls.namespace())
                                 .setRef(ref(instance))
@@ -108,7 +107,7 @@ final class SampleServices {
     static void clear(SampleCalls calls) {
         for (Instance instance : instances()) {
             calls.call(
-                    Methods.deregister(),
+                    DiscoveryGrpc.getDeregisterMethod(),
                     DeregisterRequest.newBuilder()
                             .setNamespace(calls.namespace())
                             .setRef(ref(instance))
@@ -116,7 +115,7 @@ final class SampleServices {
         }
         for (Service service : SERVICES) {
             calls.callIgnoring(
-                    Methods.forgetService(),
+                    DiscoveryGrpc.getForgetServiceMethod(),
                     ForgetServiceRequest.newBuilder()
                             .setNamespace(calls.namespace())
                             .setService(service.name())

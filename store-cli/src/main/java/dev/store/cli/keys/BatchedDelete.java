@@ -5,13 +5,13 @@ import dev.store.api.Limits;
 import dev.store.api.v1.Delete;
 import dev.store.api.v1.DeleteRequest;
 import dev.store.api.v1.DeleteResponse;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeySpan;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResult;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.OperationIds;
 import java.util.function.LongConsumer;
 
@@ -46,7 +46,7 @@ final class BatchedDelete {
                         .setKeys(deletion.getDelete().getKeys())
                         .setCountOnly(true))
                 .build();
-        return client.unary(Methods.range(), request).getResult().getCount();
+        return client.unary(KVGrpc.getRangeMethod(), request).getResult().getCount();
     }
 
     /** Deletes all batches, and returns the last response with the total number of deleted keys. */
@@ -61,7 +61,7 @@ final class BatchedDelete {
             ByteString to =
                     page.getMore() ? page.getEntries(page.getEntriesCount() - 1).getKey() : span.getEnd();
             DeleteResponse response = client.unary(
-                    Methods.delete(),
+                    KVGrpc.getDeleteMethod(),
                     original.toBuilder()
                             .setOperation(OperationIds.next())
                             .setDelete(Delete.newBuilder(original.getDelete()).setKeys(keys(from, to)))
@@ -87,7 +87,7 @@ final class BatchedDelete {
                 .setNamespace(original.getNamespace())
                 .setRange(range)
                 .build();
-        return client.unary(Methods.range(), request).getResult();
+        return client.unary(KVGrpc.getRangeMethod(), request).getResult();
     }
 
     private static KeySelector keys(ByteString from, ByteString to) {

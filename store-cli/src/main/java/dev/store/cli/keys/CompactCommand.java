@@ -2,8 +2,8 @@ package dev.store.cli.keys;
 
 import dev.store.api.v1.CompactRequest;
 import dev.store.api.v1.CompactResponse;
+import dev.store.api.v1.KVGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -45,7 +45,7 @@ public final class CompactCommand extends CallCommand {
                 .setRevision(revision)
                 .setWaitPhysical(physical)
                 .build();
-        CompactResponse response = client.unary(Methods.compact(), request);
+        CompactResponse response = client.unary(KVGrpc.getCompactMethod(), request);
         if (json()) {
             context.println(new Json()
                     .object()

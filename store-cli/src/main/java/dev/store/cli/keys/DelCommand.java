@@ -7,10 +7,10 @@ import dev.store.api.v1.Delete;
 import dev.store.api.v1.DeleteRequest;
 import dev.store.api.v1.DeleteResponse;
 import dev.store.api.v1.DeleteResult;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeyValue;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -110,7 +110,7 @@ public final class DelCommand extends CallCommand {
             return deleteInBatches(client, request);
         }
         try {
-            return client.unary(Methods.delete(), request);
+            return client.unary(KVGrpc.getDeleteMethod(), request);
         } catch (StoreException e) {
             if (e.code() != ErrorCode.TOO_LARGE || !many) {
                 throw e;

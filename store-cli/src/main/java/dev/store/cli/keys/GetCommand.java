@@ -3,9 +3,9 @@ package dev.store.cli.keys;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.GetRequest;
 import dev.store.api.v1.GetResponse;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeyValue;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Input;
@@ -67,7 +67,7 @@ public final class GetCommand extends CallCommand {
                 .setRead(read.options())
                 .setRevision(range.revision)
                 .build();
-        GetResponse response = client.unary(Methods.get(), request);
+        GetResponse response = client.unary(KVGrpc.getGetMethod(), request);
         long revision = response.getHeader().getRevision();
         if (json()) {
             Json document = new Json();

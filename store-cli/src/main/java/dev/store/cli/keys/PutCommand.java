@@ -2,11 +2,11 @@ package dev.store.cli.keys;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.PutResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.FastNumbers;
@@ -107,7 +107,7 @@ public final class PutCommand extends CallCommand {
                         .setAppendRevision(sequential)
                         .addAllRequiredLocks(RequiredLocks.parse(requiredLocks)))
                 .build();
-        PutResponse response = client.unary(Methods.put(), request);
+        PutResponse response = client.unary(KVGrpc.getPutMethod(), request);
         long revision = response.getHeader().getRevision();
         if (json()) {
             Json document = new Json();

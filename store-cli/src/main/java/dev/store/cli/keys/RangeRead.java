@@ -1,13 +1,13 @@
 package dev.store.cli.keys;
 
 import dev.store.api.Limits;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.ReadOptions;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 
@@ -58,7 +58,7 @@ final class RangeRead {
 
     private RangeResult page(Range.Builder range) {
         return client.unary(
-                        Methods.range(),
+                        KVGrpc.getRangeMethod(),
                         RangeRequest.newBuilder()
                                 .setNamespace(namespace)
                                 .setRead(read)

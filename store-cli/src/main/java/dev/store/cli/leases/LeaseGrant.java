@@ -2,8 +2,8 @@ package dev.store.cli.leases;
 
 import dev.store.api.v1.LeaseGrantRequest;
 import dev.store.api.v1.LeaseGrantResponse;
+import dev.store.api.v1.LeaseGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
@@ -46,7 +46,7 @@ final class LeaseGrant extends CallCommand {
                 .setTtlMs(Durations.parseMillis("TTL", ttl))
                 .setLeaseId(id)
                 .build();
-        LeaseGrantResponse response = client.unary(Methods.leaseGrant(), request);
+        LeaseGrantResponse response = client.unary(LeaseGrpc.getGrantMethod(), request);
         if (json()) {
             context.println(new Json()
                     .object()

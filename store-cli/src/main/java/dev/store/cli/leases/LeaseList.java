@@ -1,11 +1,11 @@
 package dev.store.cli.leases;
 
 import dev.store.api.Limits;
+import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseInfo;
 import dev.store.api.v1.LeaseListRequest;
 import dev.store.api.v1.LeaseListResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -37,7 +37,7 @@ final class LeaseList extends CallCommand {
         long after = 0;
         boolean more = true;
         while (more) {
-            LeaseListResponse page = client.unary(Methods.leaseList(), request(after));
+            LeaseListResponse page = client.unary(LeaseGrpc.getListMethod(), request(after));
             leases.add(page.getLeasesList());
             more = page.getMore();
             after = more ? page.getLeases(page.getLeasesCount() - 1).getLeaseId() : 0;

@@ -1,9 +1,9 @@
 package dev.store.cli.leases;
 
+import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseRevokeRequest;
 import dev.store.api.v1.LeaseRevokeResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -31,7 +31,7 @@ final class LeaseRevoke extends CallCommand {
                 .setOperation(OperationIds.next())
                 .setLeaseId(id)
                 .build();
-        LeaseRevokeResponse response = client.unary(Methods.leaseRevoke(), request);
+        LeaseRevokeResponse response = client.unary(LeaseGrpc.getRevokeMethod(), request);
         long revision = response.getHeader().getRevision();
         if (json()) {
             context.println(new Json()

@@ -1,10 +1,10 @@
 package dev.store.cli.leases;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseTimeToLiveRequest;
 import dev.store.api.v1.LeaseTimeToLiveResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -35,7 +35,7 @@ final class LeaseTtl extends CallCommand {
                 .setLeaseId(id)
                 .setKeys(keys)
                 .build();
-        LeaseTimeToLiveResponse response = client.unary(Methods.leaseTimeToLive(), request);
+        LeaseTimeToLiveResponse response = client.unary(LeaseGrpc.getTimeToLiveMethod(), request);
         if (json()) {
             Json document = new Json()
                     .object()

@@ -3,8 +3,8 @@ package dev.store.cli.locks;
 import dev.store.api.v1.ListLocksRequest;
 import dev.store.api.v1.ListLocksResponse;
 import dev.store.api.v1.LockSummary;
+import dev.store.api.v1.LocksGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -45,7 +45,7 @@ final class LockList extends CallCommand {
                 .setRead(read.options());
         boolean more = true;
         while (more) {
-            ListLocksResponse page = client.unary(Methods.listLocks(), request.build());
+            ListLocksResponse page = client.unary(LocksGrpc.getListLocksMethod(), request.build());
             locks.add(page.getLocksList());
             more = page.getMore();
             if (more) {

@@ -5,8 +5,8 @@ import dev.store.api.v1.DescribeLockResponse;
 import dev.store.api.v1.LockHolder;
 import dev.store.api.v1.LockMode;
 import dev.store.api.v1.LockWaiter;
+import dev.store.api.v1.LocksGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -53,7 +53,7 @@ final class LockShow extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         DescribeLockResponse response = client.unary(
-                Methods.describeLock(),
+                LocksGrpc.getDescribeLockMethod(),
                 DescribeLockRequest.newBuilder()
                         .setNamespace(namespace())
                         .setName(name)

@@ -2,6 +2,7 @@ package dev.store.cli.members;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.DiagnoseRequest;
 import dev.store.api.v1.DiagnoseResponse;
 import dev.store.api.v1.Member;
@@ -9,7 +10,6 @@ import dev.store.api.v1.MembersRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Endpoint;
-import dev.store.cli.call.Methods;
 import dev.store.cli.error.ExitCode;
 import java.util.Collection;
 import java.util.Comparator;
@@ -89,7 +89,7 @@ record ClusterProbe(List<Member> members, List<MemberProbe> probes) {
 
     private static List<Member> listMembers(BlockingClient client) {
         try (client) {
-            return client.unary(Methods.members(), MembersRequest.getDefaultInstance())
+            return client.unary(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
                     .getMembersList();
         } catch (StoreException e) {
             return List.of();

@@ -1,10 +1,10 @@
 package dev.store.cli.members;
 
 import dev.store.api.v1.AddLearnerRequest;
+import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.MemberChangeResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Endpoint;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -48,7 +48,7 @@ final class MemberAdd extends MemberChange {
     @Override
     protected int run(BlockingClient grpcClient) throws IOException {
         MemberChangeResponse response = grpcClient.unary(
-                Methods.addLearner(),
+                ClusterGrpc.getAddLearnerMethod(),
                 AddLearnerRequest.newBuilder()
                         .setName(name)
                         .setClientEndpoint(Endpoint.parse(client).toString())

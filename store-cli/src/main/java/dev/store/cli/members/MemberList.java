@@ -1,9 +1,9 @@
 package dev.store.cli.members;
 
+import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.MembersRequest;
 import dev.store.api.v1.MembersResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import java.io.IOException;
@@ -18,7 +18,7 @@ final class MemberList extends CallCommand {
 
     @Override
     protected int run(BlockingClient client) throws IOException {
-        MembersResponse response = client.unary(Methods.members(), MembersRequest.getDefaultInstance());
+        MembersResponse response = client.unary(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance());
         return MemberTable.print(context, json(), response.getMembersList());
     }
 }

@@ -3,11 +3,11 @@ package dev.store.cli.members;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.DiagnoseRequest;
 import dev.store.api.v1.DiagnoseResponse;
+import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.error.ExitCode;
 import org.jspecify.annotations.Nullable;
 
@@ -31,14 +31,15 @@ record MemberProbe(
     static MemberProbe query(String name, BlockingClient client, DiagnoseRequest request) {
         StatusResponse status = StatusResponse.getDefaultInstance();
         try {
-            status = client.unary(Methods.status(), StatusRequest.getDefaultInstance());
+            status = client.unary(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
             // The first request loads classes and dumps threads, which takes too long to compare clocks.
-            DiagnoseResponse slow = client.unary(Methods.diagnose(), request);
+            DiagnoseResponse slow = client.unary(MaintenanceGrpc.getDiagnoseMethod(), request);
             long sentMs = System.currentTimeMillis();
-            DiagnoseResponse details = client.unary(Methods.diagnose(), DiagnoseRequest.getDefaultInstance());
+            DiagnoseResponse details =
+                    client.unary(MaintenanceGrpc.getDiagnoseMethod(), DiagnoseRequest.getDefaultInstance());
             long receivedMs = System.currentTimeMillis();
             // The first status may have started the check of stored data, and lack its results.
-            status = client.unary(Methods.status(), StatusRequest.getDefaultInstance());
+            status = client.unary(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
             return new MemberProbe(
                     status.getName(),
                     status,

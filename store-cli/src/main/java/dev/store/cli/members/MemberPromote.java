@@ -1,9 +1,9 @@
 package dev.store.cli.members;
 
+import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.MemberChangeResponse;
 import dev.store.api.v1.PromoteRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -22,7 +22,8 @@ final class MemberPromote extends MemberChange {
     @Override
     protected int run(BlockingClient client) throws IOException {
         MemberChangeResponse response = client.unary(
-                Methods.promote(), PromoteRequest.newBuilder().setName(name).build());
+                ClusterGrpc.getPromoteMethod(),
+                PromoteRequest.newBuilder().setName(name).build());
         return MemberTable.print(context, json(), response.getMembersList());
     }
 }

@@ -1,9 +1,9 @@
 package dev.store.cli.members;
 
+import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.MemberChangeResponse;
 import dev.store.api.v1.RemoveRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -25,7 +25,8 @@ final class MemberRemove extends MemberChange {
     @Override
     protected int run(BlockingClient client) throws IOException {
         MemberChangeResponse response = client.unary(
-                Methods.remove(), RemoveRequest.newBuilder().setName(name).build());
+                ClusterGrpc.getRemoveMethod(),
+                RemoveRequest.newBuilder().setName(name).build());
         return MemberTable.print(context, json(), response.getMembersList());
     }
 }

@@ -1,9 +1,9 @@
 package dev.store.cli.members;
 
+import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.TransferLeadershipRequest;
 import dev.store.api.v1.TransferLeadershipResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
@@ -30,7 +30,7 @@ final class MemberTransferLeader extends MemberChange {
     @Override
     protected int run(BlockingClient client) throws IOException {
         TransferLeadershipResponse response = client.unary(
-                Methods.transferLeadership(),
+                ClusterGrpc.getTransferLeadershipMethod(),
                 TransferLeadershipRequest.newBuilder()
                         .setName(name == null ? "" : name)
                         .build());

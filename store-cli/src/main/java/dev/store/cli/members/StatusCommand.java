@@ -1,8 +1,10 @@
 package dev.store.cli.members;
 
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.FeatureLevelStatus;
 import dev.store.api.v1.LogFigures;
+import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.Member;
 import dev.store.api.v1.MembersRequest;
 import dev.store.api.v1.RegionStatusResponse;
@@ -10,7 +12,6 @@ import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Endpoint;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -191,7 +192,7 @@ public final class StatusCommand extends CallCommand {
             return cluster.endpoints(context.environment());
         }
         List<Endpoint> endpoints = new ArrayList<>();
-        for (Member member : client.unary(Methods.members(), MembersRequest.getDefaultInstance())
+        for (Member member : client.unary(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
                 .getMembersList()) {
             endpoints.add(Endpoint.parse(member.getClientEndpoint()));
         }
@@ -200,7 +201,8 @@ public final class StatusCommand extends CallCommand {
 
     private Report query(Endpoint endpoint, long timeoutMillis) {
         try (BlockingClient one = blockingClient(List.of(endpoint), timeoutMillis)) {
-            return new Report(endpoint, one.unary(Methods.status(), StatusRequest.getDefaultInstance()), null);
+            return new Report(
+                    endpoint, one.unary(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance()), null);
         } catch (StoreException e) {
             return new Report(endpoint, null, e);
         }

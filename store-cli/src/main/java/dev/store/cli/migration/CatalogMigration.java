@@ -3,6 +3,7 @@ package dev.store.cli.migration;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.CheckAccessRequest;
@@ -10,7 +11,6 @@ import dev.store.api.v1.CheckAccessResponse;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.WhoAmIRequest;
-import dev.store.cli.call.AccessMethods;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Input;
 import dev.store.cli.error.ExitCode;
@@ -108,13 +108,13 @@ final class CatalogMigration {
     }
 
     private void requirePermission() {
-        if (client.unary(AccessMethods.whoAmI(), WhoAmIRequest.getDefaultInstance())
+        if (client.unary(AccessGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
                         .getMode()
                 != AccessMode.ACCESS_MODE_ENFORCE) {
             return;
         }
         CheckAccessResponse access = client.unary(
-                AccessMethods.check(),
+                AccessGrpc.getCheckAccessMethod(),
                 CheckAccessRequest.newBuilder()
                         .setNamespace(namespace)
                         .setKind(AccessKind.ACCESS_KIND_SERVICES)

@@ -5,9 +5,9 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.MembersRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.Input;
 import java.net.HttpURLConnection;
 import java.util.ArrayList;
@@ -64,7 +64,10 @@ final class ConsulSource implements Source {
             api.requireOk(response);
             return ConsulApi.text(response);
         });
-        return store.unary(Methods.members(), MembersRequest.getDefaultInstance()).getMembersList().stream()
+        return store
+                .unary(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
+                .getMembersList()
+                .stream()
                 .anyMatch(member -> leader.equals("\"" + member.getRaftEndpoint() + "\""));
     }
 

@@ -2,9 +2,9 @@ package dev.store.cli.migration;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
+import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.MembersRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.error.LocalFailure;
 import dev.store.server.etcd.v3.AuthGrpc;
 import dev.store.server.etcd.v3.AuthenticateRequest;
@@ -88,7 +88,7 @@ final class EtcdSource implements Source {
     @Override
     public boolean isStore(BlockingClient store) {
         return header().getClusterId()
-                == store.unary(Methods.members(), MembersRequest.getDefaultInstance())
+                == store.unary(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
                         .getHeader()
                         .getClusterId();
     }

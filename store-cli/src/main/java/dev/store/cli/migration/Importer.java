@@ -8,10 +8,10 @@ import dev.store.api.v1.CheckImportResponse;
 import dev.store.api.v1.ImportBatch;
 import dev.store.api.v1.ImportRequest;
 import dev.store.api.v1.ImportResponse;
+import dev.store.api.v1.ImportsGrpc;
 import dev.store.api.v1.ListWritesRequest;
 import dev.store.api.v1.ListWritesResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.util.HashMap;
@@ -89,7 +89,7 @@ final class Importer {
                 .setNamespace(namespace)
                 .setBatch(batch)
                 .build();
-        return explained(() -> client.unary(Methods.importCheck(), request));
+        return explained(() -> client.unary(ImportsGrpc.getCheckMethod(), request));
     }
 
     /** Applies changes in order. Fails if another client has changed one of the entries. */
@@ -130,7 +130,7 @@ final class Importer {
                 .setBatch(batch)
                 .build();
         try {
-            ImportResponse response = explained(() -> client.unary(Methods.importWrite(), request));
+            ImportResponse response = explained(() -> client.unary(ImportsGrpc.getWriteMethod(), request));
             storeRevision = response.getHeader().getRevision();
             if (follows) {
                 leases.imported(request.getBatch().getLeasesList(), response.getHeader());
@@ -168,7 +168,7 @@ final class Importer {
                 .setAfterRevision(watchedRevision)
                 .build();
         try {
-            return explained(() -> client.unary(Methods.importListWrites(), request));
+            return explained(() -> client.unary(ImportsGrpc.getListWritesMethod(), request));
         } catch (StoreException e) {
             if (e.code() != ErrorCode.COMPACTED) {
                 throw e;

@@ -5,13 +5,13 @@ import dev.store.api.Limits;
 import dev.store.api.v1.ImportBatch;
 import dev.store.api.v1.ImportScope;
 import dev.store.api.v1.ImportedKey;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResult;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.Input;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,7 +67,7 @@ final class KeyTarget implements Target {
         RangeResult page;
         do {
             page = client.unary(
-                            Methods.range(),
+                            KVGrpc.getRangeMethod(),
                             RangeRequest.newBuilder()
                                     .setNamespace(namespace)
                                     .setRange(range)

@@ -3,12 +3,12 @@ package dev.store.cli.migration;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ImportedLease;
+import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseRevokeRequest;
 import dev.store.api.v1.LeaseTimeToLiveRequest;
 import dev.store.api.v1.LeaseTimeToLiveResponse;
 import dev.store.api.v1.ResponseHeader;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -71,7 +71,7 @@ final class TargetLeases {
         if (lease.getKeysCount() == 0 && lease.getMayRevoke()) {
             try {
                 client.unary(
-                        Methods.leaseRevoke(),
+                        LeaseGrpc.getRevokeMethod(),
                         LeaseRevokeRequest.newBuilder()
                                 .setNamespace(namespace)
                                 .setLeaseId(id)
@@ -85,7 +85,7 @@ final class TargetLeases {
     private LeaseTimeToLiveResponse read(long id, boolean keys) {
         try {
             return client.unary(
-                    Methods.leaseTimeToLive(),
+                    LeaseGrpc.getTimeToLiveMethod(),
                     LeaseTimeToLiveRequest.newBuilder()
                             .setNamespace(namespace)
                             .setLeaseId(id)

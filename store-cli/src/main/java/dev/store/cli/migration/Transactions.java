@@ -5,6 +5,7 @@ import dev.store.api.v1.Compare;
 import dev.store.api.v1.Delete;
 import dev.store.api.v1.GetRequest;
 import dev.store.api.v1.GetResponse;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.OperationId;
 import dev.store.api.v1.Put;
@@ -13,7 +14,6 @@ import dev.store.api.v1.TxnOp;
 import dev.store.api.v1.TxnRequest;
 import dev.store.api.v1.TxnResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.OperationIds;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +28,7 @@ final class Transactions {
 
     GetResponse get(String namespace, ByteString key) {
         return client.unary(
-                Methods.get(),
+                KVGrpc.getGetMethod(),
                 GetRequest.newBuilder().setNamespace(namespace).setKey(key).build());
     }
 
@@ -40,7 +40,7 @@ final class Transactions {
                 .setTxn(txn)
                 .build();
 
-        TxnResponse response = client.unary(Methods.txn(), request);
+        TxnResponse response = client.unary(KVGrpc.getTxnMethod(), request);
         return response.getResult().getSucceeded() ? response.getHeader().getRevision() : 0;
     }
 

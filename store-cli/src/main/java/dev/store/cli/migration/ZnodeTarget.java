@@ -4,13 +4,14 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.ImportBatch;
 import dev.store.api.v1.ImportScope;
 import dev.store.api.v1.ImportedZnode;
+import dev.store.api.v1.ImportsGrpc;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.ListZnodesRequest;
 import dev.store.api.v1.ListZnodesResponse;
 import dev.store.api.v1.TxnRequest;
 import dev.store.api.v1.ZnodeStatus;
 import dev.store.api.v1.ZnodeType;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.Input;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +49,7 @@ final class ZnodeTarget implements Target {
     }
 
     private static long revision(BlockingClient client) {
-        return client.unary(Methods.txn(), TxnRequest.getDefaultInstance())
+        return client.unary(KVGrpc.getTxnMethod(), TxnRequest.getDefaultInstance())
                 .getHeader()
                 .getRevision();
     }
@@ -64,7 +65,7 @@ final class ZnodeTarget implements Target {
         long revision = Long.MAX_VALUE;
         do {
             ListZnodesResponse page =
-                    Importer.explained(() -> client.unary(Methods.importListZnodes(), request.build()));
+                    Importer.explained(() -> client.unary(ImportsGrpc.getListZnodesMethod(), request.build()));
             revision = Math.min(revision, page.getHeader().getRevision());
             page.getNodesList().forEach(node -> entries.accept(entry(node)));
             request.setStart(page.getNextStart());

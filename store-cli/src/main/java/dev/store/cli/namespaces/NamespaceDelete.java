@@ -3,8 +3,8 @@ package dev.store.cli.namespaces;
 import dev.store.api.v1.DeleteNamespaceRequest;
 import dev.store.api.v1.DeleteNamespaceResponse;
 import dev.store.api.v1.NamespaceContent;
+import dev.store.api.v1.NamespacesGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Method;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.configuration.ProtectionPrompt;
@@ -33,9 +33,6 @@ import picocli.CommandLine.Parameters;
             "  store namespace delete preview-17"
         })
 final class NamespaceDelete extends CallCommand {
-    /** It needs no operation id, because a repeated call only continues the deletion. */
-    private static final Method<DeleteNamespaceRequest, DeleteNamespaceResponse> DELETE = new Method<>(
-            "/store.v1.Namespaces/Delete", DeleteNamespaceResponse.parser(), Method.Effect.IDEMPOTENT_WRITE);
 
     /** The command gives up after this many calls that met new data. */
     private static final int MAX_SETBACKS = 10;
@@ -73,8 +70,9 @@ final class NamespaceDelete extends CallCommand {
                 .setKeepQuota(keepQuota)
                 .setOverrideReason(override)
                 .build();
-        DeleteNamespaceResponse plan =
-                client.unary(DELETE, request.toBuilder().setDryRun(true).build());
+        DeleteNamespaceResponse plan = client.unary(
+                NamespacesGrpc.getDeleteMethod(),
+                request.toBuilder().setDryRun(true).build());
         if (!json()) {
             context.println(
                     plan.getDone()
@@ -87,7 +85,7 @@ final class NamespaceDelete extends CallCommand {
         boolean deletes = !dryRun && !plan.getDone();
         if (deletes) {
             ProtectionPrompt.confirmPlan(this, yes, "namespace " + target);
-            delete(next -> client.unary(DELETE, next), request, plan);
+            delete(next -> client.unary(NamespacesGrpc.getDeleteMethod(), next), request, plan);
         }
         if (json()) {
             Json json = new Json()

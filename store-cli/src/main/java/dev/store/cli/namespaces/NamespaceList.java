@@ -3,8 +3,8 @@ package dev.store.cli.namespaces;
 import dev.store.api.v1.ListQuotasRequest;
 import dev.store.api.v1.NamespaceUse;
 import dev.store.api.v1.Quota;
+import dev.store.api.v1.QuotasGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.QuotaMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -54,7 +54,7 @@ final class NamespaceList extends CallCommand {
     protected int run(BlockingClient client) throws IOException {
         Listing<NamespaceUse> namespaces = listing("namespaces", COLUMNS);
         namespaces.add(client.unary(
-                        QuotaMethods.list(),
+                        QuotasGrpc.getListQuotasMethod(),
                         ListQuotasRequest.newBuilder().setAll(!limited).build())
                 .getNamespacesList());
         return namespaces.print(limited ? "no namespace has a quota" : "all namespaces are empty");

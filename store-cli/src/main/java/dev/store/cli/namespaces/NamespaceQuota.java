@@ -3,10 +3,10 @@ package dev.store.cli.namespaces;
 import dev.store.api.v1.ListQuotasRequest;
 import dev.store.api.v1.NamespaceUse;
 import dev.store.api.v1.Quota;
+import dev.store.api.v1.QuotasGrpc;
 import dev.store.api.v1.SetQuotaRequest;
 import dev.store.api.v1.SetQuotaResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.QuotaMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -106,7 +106,7 @@ final class NamespaceQuota extends CallCommand {
             return ExitCode.OK;
         }
         SetQuotaResponse response = client.unary(
-                QuotaMethods.set(),
+                QuotasGrpc.getSetQuotaMethod(),
                 SetQuotaRequest.newBuilder()
                         .setNamespace(targetNamespace)
                         .setOperation(OperationIds.next())
@@ -123,7 +123,7 @@ final class NamespaceQuota extends CallCommand {
     private Quota currentQuota(BlockingClient client) throws IOException {
         return client
                 .unary(
-                        QuotaMethods.list(),
+                        QuotasGrpc.getListQuotasMethod(),
                         ListQuotasRequest.newBuilder()
                                 .setNamespace(targetNamespace)
                                 .build())

@@ -4,10 +4,10 @@ import dev.store.api.v1.CopyDifferences;
 import dev.store.api.v1.CopyStatus;
 import dev.store.api.v1.RegionImport;
 import dev.store.api.v1.RegionLink;
+import dev.store.api.v1.RegionsGrpc;
 import dev.store.api.v1.SetLinkRequest;
 import dev.store.api.v1.SetLinkResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.RegionMethods;
 import dev.store.cli.command.Durations;
 import dev.store.cli.configuration.ProtectionPrompt;
 import dev.store.cli.error.ExitCode;
@@ -119,7 +119,7 @@ final class CopyOptions {
             request.addNamespaces(command.namedNamespace());
         }
         SetLinkResponse response = client.unary(
-                RegionMethods.setLink(), request.clone().setDryRun(true).build());
+                RegionsGrpc.getSetLinkMethod(), request.clone().setDryRun(true).build());
         if (response.getHistoryChanged()) {
             command.say("region " + command.region + " was restored or rebuilt");
         }
@@ -129,7 +129,7 @@ final class CopyOptions {
             if (!problems.isEmpty()) {
                 request.clearNamespaces().addAllNamespaces(response.getNamespacesList());
             }
-            response = client.unary(RegionMethods.setLink(), request.build());
+            response = client.unary(RegionsGrpc.getSetLinkMethod(), request.build());
 
             problems.addAll(response.getProblemsList());
             List<String> accepted = response.getNamespacesList();

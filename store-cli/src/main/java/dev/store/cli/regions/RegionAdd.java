@@ -1,11 +1,11 @@
 package dev.store.cli.regions;
 
 import dev.store.api.v1.RegionLink;
+import dev.store.api.v1.RegionsGrpc;
 import dev.store.api.v1.SetLinkRequest;
 import dev.store.api.v1.SetLinkResponse;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Endpoint;
-import dev.store.cli.call.RegionMethods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -77,7 +77,7 @@ final class RegionAdd extends LinkCommand {
         }
         copy.requireUnused();
         SetLinkResponse response = client.unary(
-                RegionMethods.setLink(),
+                RegionsGrpc.getSetLinkMethod(),
                 SetLinkRequest.newBuilder().setLink(link).build());
         return printConfirmation("linked to " + region, response.getHeader());
     }

@@ -6,8 +6,8 @@ import dev.store.api.v1.CopyStatus;
 import dev.store.api.v1.RegionDetachRequest;
 import dev.store.api.v1.RegionImport;
 import dev.store.api.v1.RegionSelection;
+import dev.store.api.v1.RegionsGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.RegionMethods;
 import dev.store.cli.command.Context;
 import dev.store.cli.configuration.ProtectionPrompt;
 import dev.store.cli.error.ExitCode;
@@ -90,7 +90,7 @@ final class RegionDetach extends LinkCommand {
                 .setSelection(selection)
                 .build();
         return printConfirmation(
-                "detached", client.unary(RegionMethods.detach(), request).getHeader());
+                "detached", client.unary(RegionsGrpc.getDetachMethod(), request).getHeader());
     }
 
     /** The server checks the same, but a dry run does not ask it. */

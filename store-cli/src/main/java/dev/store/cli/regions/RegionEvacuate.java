@@ -2,8 +2,8 @@ package dev.store.cli.regions;
 
 import dev.store.api.v1.EvacuateRequest;
 import dev.store.api.v1.RegionStatusResponse;
+import dev.store.api.v1.RegionsGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.RegionMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -36,7 +36,7 @@ final class RegionEvacuate extends CallCommand {
     protected int run(BlockingClient client) throws IOException {
         LinkCommand.refuseNamespace(cluster, "an evacuation moves the callers of all namespaces");
         long revision = client.unary(
-                        RegionMethods.evacuate(),
+                        RegionsGrpc.getEvacuateMethod(),
                         EvacuateRequest.newBuilder().setEvacuated(!end).build())
                 .getHeader()
                 .getRevision();

@@ -6,8 +6,8 @@ import dev.store.api.v1.RegionImport;
 import dev.store.api.v1.RegionImportRequest;
 import dev.store.api.v1.RegionImportResponse;
 import dev.store.api.v1.RegionSelection;
+import dev.store.api.v1.RegionsGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.RegionMethods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
 import java.util.List;
@@ -68,7 +68,7 @@ final class RegionImportCommand extends LinkCommand {
                 .setReplace(replace)
                 .setOverrideReason(copy.override);
         RegionImportResponse response = client.unary(
-                RegionMethods.addImport(), request.clone().setDryRun(true).build());
+                RegionsGrpc.getImportMethod(), request.clone().setDryRun(true).build());
         CopyDifferences differences = response.getDifferences();
         // Without --replace, a group with local entries is refused, and a copy is only behind.
         if (copy.confirm(
@@ -81,7 +81,7 @@ final class RegionImportCommand extends LinkCommand {
                                 .clearDeleted()
                                 .clearDeletions()
                                 .build())) {
-            response = client.unary(RegionMethods.addImport(), request.build());
+            response = client.unary(RegionsGrpc.getImportMethod(), request.build());
             copy.await(this, client, one -> one.getNamespace().equals(namedNamespace()) ? parts(one) : List.of());
         }
         return finish(response.getHeader(), response.getDifferences());

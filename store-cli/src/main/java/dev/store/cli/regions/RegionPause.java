@@ -4,8 +4,8 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.RegionPauseRequest;
 import dev.store.api.v1.RegionPauseResponse;
+import dev.store.api.v1.RegionsGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.RegionMethods;
 import dev.store.cli.command.Context;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -36,7 +36,7 @@ final class RegionPause extends LinkCommand {
 
     static RegionPauseResponse send(LinkCommand command, BlockingClient client, boolean paused) {
         return client.unary(
-                RegionMethods.pause(),
+                RegionsGrpc.getPauseMethod(),
                 RegionPauseRequest.newBuilder()
                         .setNamespace(command.namespace())
                         .setAllNamespaces(!command.cluster.hasNamespaceOption())

@@ -1,9 +1,9 @@
 package dev.store.cli.regions;
 
 import dev.store.api.v1.FailoverStatus;
+import dev.store.api.v1.RegionsGrpc;
 import dev.store.api.v1.RemoveLinkRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.RegionMethods;
 import dev.store.cli.command.Context;
 import dev.store.cli.configuration.ProtectionPrompt;
 import dev.store.cli.error.ExitCode;
@@ -39,7 +39,8 @@ final class RegionRemove extends LinkCommand {
         RemoveLinkRequest request =
                 RemoveLinkRequest.newBuilder().setRegion(region).build();
         var _ = client.unary(
-                RegionMethods.removeLink(), request.toBuilder().setDryRun(true).build());
+                RegionsGrpc.getRemoveLinkMethod(),
+                request.toBuilder().setDryRun(true).build());
         List<FailoverStatus> users = RegionStatus.query(client).getFailoversList().stream()
                 .filter(service -> service.getTargetsList().contains(region))
                 .toList();
@@ -56,6 +57,7 @@ final class RegionRemove extends LinkCommand {
         }
 
         return printConfirmation(
-                "removed", client.unary(RegionMethods.removeLink(), request).getHeader());
+                "removed",
+                client.unary(RegionsGrpc.getRemoveLinkMethod(), request).getHeader());
     }
 }

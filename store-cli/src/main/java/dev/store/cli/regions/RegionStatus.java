@@ -3,8 +3,8 @@ package dev.store.cli.regions;
 import dev.store.api.v1.RegionLink;
 import dev.store.api.v1.RegionStatusRequest;
 import dev.store.api.v1.RegionStatusResponse;
+import dev.store.api.v1.RegionsGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.RegionMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -29,7 +29,7 @@ public final class RegionStatus extends CallCommand {
     }
 
     public static RegionStatusResponse query(BlockingClient client) {
-        return client.unary(RegionMethods.status(), RegionStatusRequest.getDefaultInstance());
+        return client.unary(RegionsGrpc.getStatusMethod(), RegionStatusRequest.getDefaultInstance());
     }
 
     @Override

@@ -1,6 +1,7 @@
 package dev.store.cli.services;
 
 import dev.store.api.v1.CheckState;
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ResolveRequest;
@@ -8,7 +9,6 @@ import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.UpdateCheckRequest;
 import dev.store.api.v1.UpdateCheckResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -75,7 +75,7 @@ final class ServiceCheck extends CallCommand {
 
     private int report(BlockingClient client, String reported) throws IOException {
         UpdateCheckResponse response = client.unary(
-                Methods.updateCheck(),
+                DiscoveryGrpc.getUpdateCheckMethod(),
                 UpdateCheckRequest.newBuilder()
                         .setNamespace(namespace())
                         .setOperation(OperationIds.next())
@@ -100,7 +100,7 @@ final class ServiceCheck extends CallCommand {
 
     private int show(BlockingClient client) throws IOException {
         ResolveResponse response = client.unary(
-                Methods.resolve(),
+                DiscoveryGrpc.getResolveMethod(),
                 ResolveRequest.newBuilder()
                         .setNamespace(namespace())
                         .setService(name.service)

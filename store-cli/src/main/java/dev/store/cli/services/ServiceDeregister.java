@@ -2,8 +2,8 @@ package dev.store.cli.services;
 
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.DeregisterResponse;
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -26,7 +26,7 @@ final class ServiceDeregister extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         DeregisterResponse response = client.unary(
-                Methods.deregister(),
+                DiscoveryGrpc.getDeregisterMethod(),
                 DeregisterRequest.newBuilder()
                         .setNamespace(namespace())
                         .setOperation(OperationIds.next())

@@ -1,9 +1,9 @@
 package dev.store.cli.services;
 
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.api.v1.UpdateInstanceResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -39,7 +39,7 @@ final class ServiceDrain extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         UpdateInstanceResponse response = client.unary(
-                Methods.updateInstance(),
+                DiscoveryGrpc.getUpdateInstanceMethod(),
                 UpdateInstanceRequest.newBuilder()
                         .setNamespace(namespace())
                         .setOperation(OperationIds.next())

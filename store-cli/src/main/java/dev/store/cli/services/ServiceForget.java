@@ -1,9 +1,9 @@
 package dev.store.cli.services;
 
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.ForgetServiceRequest;
 import dev.store.api.v1.ForgetServiceResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -29,7 +29,7 @@ final class ServiceForget extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         ForgetServiceResponse response = client.unary(
-                Methods.forgetService(),
+                DiscoveryGrpc.getForgetServiceMethod(),
                 ForgetServiceRequest.newBuilder()
                         .setNamespace(namespace())
                         .setOperation(OperationIds.next())

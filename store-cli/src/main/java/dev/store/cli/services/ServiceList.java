@@ -1,10 +1,10 @@
 package dev.store.cli.services;
 
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.ListServicesRequest;
 import dev.store.api.v1.ListServicesResponse;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -51,7 +51,7 @@ final class ServiceList extends CallCommand {
         read.options().ifPresent(request::setRead);
         boolean more = true;
         while (more) {
-            ListServicesResponse page = client.unary(Methods.listServices(), request.build());
+            ListServicesResponse page = client.unary(DiscoveryGrpc.getListServicesMethod(), request.build());
             services.add(page.getServicesList());
             more = page.getMore();
             if (more) {

@@ -2,6 +2,7 @@ package dev.store.cli.services;
 
 import dev.store.api.text.ListText;
 import dev.store.api.v1.Balancing;
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ResolveRequest;
@@ -10,7 +11,6 @@ import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.SetPolicyRequest;
 import dev.store.api.v1.SetPolicyResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
@@ -282,7 +282,7 @@ final class ServicePolicyCommand extends CallCommand {
 
     private ResolveResponse current(BlockingClient client) throws IOException {
         return client.unary(
-                Methods.resolve(),
+                DiscoveryGrpc.getResolveMethod(),
                 ResolveRequest.newBuilder()
                         .setNamespace(namespace())
                         .setService(service)
@@ -301,7 +301,7 @@ final class ServicePolicyCommand extends CallCommand {
             request.setPolicy(policy);
         }
 
-        SetPolicyResponse response = client.unary(Methods.setPolicy(), request.build());
+        SetPolicyResponse response = client.unary(DiscoveryGrpc.getSetPolicyMethod(), request.build());
         response.getWarningsList()
                 .forEach(warning -> context.err().println("store: warning: " + Text.escapeControls(warning)));
         return printConfirmation(policy == null ? "cleared" : "set", response.getHeader());

@@ -1,10 +1,10 @@
 package dev.store.cli.services;
 
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.ResolveResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ListOptions;
@@ -133,7 +133,7 @@ final class ServiceResolve extends CallCommand {
                 .setEvery(every);
         statuses.forEach(status -> request.addStatuses(ServiceText.status("--status", status)));
         read.options().ifPresent(request::setRead);
-        ResolveResponse response = client.unary(Methods.resolve(), request.build());
+        ResolveResponse response = client.unary(DiscoveryGrpc.getResolveMethod(), request.build());
 
         print(response);
         return response.getInstancesCount() > 0 ? ExitCode.OK : ExitCode.NO;

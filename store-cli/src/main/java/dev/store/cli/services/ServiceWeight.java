@@ -1,8 +1,8 @@
 package dev.store.cli.services;
 
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -54,7 +54,7 @@ final class ServiceWeight extends CallCommand {
         if (weight != null) {
             request.setWeight(weight);
         }
-        long revision = client.unary(Methods.updateInstance(), request.build())
+        long revision = client.unary(DiscoveryGrpc.getUpdateInstanceMethod(), request.build())
                 .getHeader()
                 .getRevision();
         context.println(

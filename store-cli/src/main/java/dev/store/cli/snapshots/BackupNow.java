@@ -4,9 +4,9 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.BackupNowRequest;
 import dev.store.api.v1.BackupNowResponse;
+import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.StatusRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -41,7 +41,7 @@ final class BackupNow extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         // The long timeout would also be spent on waiting for a cluster that is down.
-        if (client.unary(Methods.status(), StatusRequest.getDefaultInstance())
+        if (client.unary(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance())
                 .getLeader()
                 .isEmpty()) {
             throw new StoreException(ErrorCode.NO_LEADER, "no leader is known");
@@ -50,7 +50,7 @@ final class BackupNow extends CallCommand {
         try (BlockingClient waiting =
                 blockingClient(cluster.endpoints(context.environment()), cluster.timeoutMillis(TIMEOUT_MILLIS))) {
             saved = waiting.unary(
-                    Methods.backupNow(),
+                    MaintenanceGrpc.getBackupNowMethod(),
                     BackupNowRequest.newBuilder().setAcceptGaps(acceptGaps).build());
         }
         if (json()) {

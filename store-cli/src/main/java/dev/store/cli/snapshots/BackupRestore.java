@@ -1,9 +1,9 @@
 package dev.store.cli.snapshots;
 
+import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -161,7 +161,7 @@ final class BackupRestore extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         long clusterId = part.probe(this, client);
-        StatusResponse status = client.unary(Methods.status(), StatusRequest.getDefaultInstance());
+        StatusResponse status = client.unary(MaintenanceGrpc.getStatusMethod(), StatusRequest.getDefaultInstance());
         Properties request = history.request(at);
         request.setProperty("history", status.getHistory());
         request.setProperty("parent", status.getParentHistory());

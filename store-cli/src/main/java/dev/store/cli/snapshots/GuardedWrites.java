@@ -5,13 +5,13 @@ import dev.store.api.Limits;
 import dev.store.api.text.PrintableText;
 import dev.store.api.v1.Compare;
 import dev.store.api.v1.Delete;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnOp;
 import dev.store.api.v1.TxnRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import org.jspecify.annotations.Nullable;
 
 /** Writes keys in transactions that fail if one of their keys has changed since it was read. */
@@ -56,7 +56,7 @@ final class GuardedWrites {
         }
         TxnRequest.Builder request =
                 TxnRequest.newBuilder().setNamespace(namespace).setTxn(batch);
-        if (!writer.send(Methods.txn(), id -> request.setOperation(id).build())
+        if (!writer.send(KVGrpc.getTxnMethod(), id -> request.setOperation(id).build())
                 .getResult()
                 .getSucceeded()) {
             throw writer.conflict("a key from " + key(0) + " to " + key(batch.getComparesCount() - 1));

@@ -2,6 +2,7 @@ package dev.store.cli.snapshots;
 
 import dev.store.api.v1.Check;
 import dev.store.api.v1.DeregisterRequest;
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.HttpHeader;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
@@ -9,7 +10,6 @@ import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.RegisterResponse;
 import dev.store.api.v1.UpdateInstanceRequest;
-import dev.store.cli.call.Methods;
 import java.util.List;
 
 /**
@@ -79,7 +79,7 @@ record InstanceChange(InstanceState present, InstanceState wanted) {
     void write(RestoreWriter writer, String namespace) {
         if (!wanted.hasInstance()) {
             writer.send(
-                    Methods.deregister(),
+                    DiscoveryGrpc.getDeregisterMethod(),
                     id -> DeregisterRequest.newBuilder()
                             .setNamespace(namespace)
                             .setOperation(id)
@@ -95,7 +95,8 @@ record InstanceChange(InstanceState present, InstanceState wanted) {
                 // The health of an existing instance is newer than the backup's.
                 .addAllResults(present.hasInstance() ? List.of() : wanted.getChecksList());
         RegisterResponse registered = writer.send(
-                Methods.register(), id -> registration.setOperation(id).build());
+                DiscoveryGrpc.getRegisterMethod(),
+                id -> registration.setOperation(id).build());
         int weight = wanted.getOverride().getWeight();
         if (registered.getOverride().getWeight() != weight) {
             UpdateInstanceRequest.Builder update =
@@ -105,7 +106,9 @@ record InstanceChange(InstanceState present, InstanceState wanted) {
             } else {
                 update.setWeight(weight);
             }
-            writer.send(Methods.updateInstance(), id -> update.setOperation(id).build());
+            writer.send(
+                    DiscoveryGrpc.getUpdateInstanceMethod(),
+                    id -> update.setOperation(id).build());
         }
     }
 }

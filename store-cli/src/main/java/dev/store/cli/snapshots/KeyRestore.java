@@ -2,6 +2,7 @@ package dev.store.cli.snapshots;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.Range;
@@ -9,7 +10,6 @@ import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResponse;
 import dev.store.api.v1.RangeResult;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.RestorePlan;
@@ -130,7 +130,7 @@ final class KeyRestore implements RestorePlan {
 
     private static RangeResponse read(BlockingClient client, String namespace, Range.Builder range) {
         return client.unary(
-                Methods.range(),
+                KVGrpc.getRangeMethod(),
                 RangeRequest.newBuilder()
                         .setNamespace(namespace)
                         .setRange(range)

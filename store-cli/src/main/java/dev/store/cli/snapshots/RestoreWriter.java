@@ -5,10 +5,10 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.OperationId;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Method;
 import dev.store.cli.command.OperationIds;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
+import io.grpc.MethodDescriptor;
 import java.util.function.Function;
 
 /** Sends the writes of one plan under one client id, because the cluster keeps a session for each. A failure says how to continue. */
@@ -25,7 +25,8 @@ final class RestoreWriter {
         this.subject = subject;
     }
 
-    <Q extends MessageLite, R extends MessageLite> R send(Method<Q, R> method, Function<OperationId, Q> request) {
+    <Q extends MessageLite, R extends MessageLite> R send(
+            MethodDescriptor<Q, R> method, Function<OperationId, Q> request) {
         try {
             return client.unary(method, request.apply(operation.build()));
         } catch (StoreException e) {

@@ -3,6 +3,7 @@ package dev.store.cli.snapshots;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ListServicesRequest;
@@ -16,7 +17,6 @@ import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.SetPolicyRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.ExportedMessages;
 import dev.store.cli.command.RestorePlan;
@@ -80,11 +80,11 @@ final class ServiceRestore implements RestorePlan {
     static long probe(BlockingClient client, String namespace, List<String> names) {
         ResponseHeader header = names.isEmpty()
                 ? client.unary(
-                                Methods.listServices(),
+                                DiscoveryGrpc.getListServicesMethod(),
                                 list(namespace).setLimit(1).build())
                         .getHeader()
                 : client.unary(
-                                Methods.resolve(),
+                                DiscoveryGrpc.getResolveMethod(),
                                 resolve(namespace, names.get(0)).setLimit(1).build())
                         .getHeader();
         return header.getClusterId();
@@ -159,7 +159,7 @@ final class ServiceRestore implements RestorePlan {
         ListServicesRequest.Builder request = list(namespace);
         ListServicesResponse page;
         do {
-            page = client.unary(Methods.listServices(), request.build());
+            page = client.unary(DiscoveryGrpc.getListServicesMethod(), request.build());
             for (ServiceSummary summary : page.getServicesList()) {
                 names.add(summary.getService());
                 request.setAfter(summary.getService());
@@ -173,7 +173,7 @@ final class ServiceRestore implements RestorePlan {
         ResolveRequest.Builder request = resolve(namespace, name);
         ResolveResponse page;
         do {
-            page = client.unary(Methods.resolve(), request.build());
+            page = client.unary(DiscoveryGrpc.getResolveMethod(), request.build());
             for (InstanceState state : page.getInstancesList()) {
                 service.add(state);
                 request.setAfter(InstanceChange.ref(state));
@@ -273,7 +273,9 @@ final class ServiceRestore implements RestorePlan {
                 SetPolicyRequest.Builder request =
                         SetPolicyRequest.newBuilder().setNamespace(namespace).setService(change.service);
                 change.after.ifPresent(request::setPolicy);
-                writer.send(Methods.setPolicy(), id -> request.setOperation(id).build());
+                writer.send(
+                        DiscoveryGrpc.getSetPolicyMethod(),
+                        id -> request.setOperation(id).build());
                 writer.count(1);
             }
             writeInstances(change, writer);

@@ -2,10 +2,10 @@ package dev.store.cli.snapshots;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.MaintenanceGrpc;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.api.v1.SnapshotRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -158,7 +158,7 @@ final class SnapshotSave extends CallCommand {
     private void receive(BlockingClient client, SnapshotDownload download, boolean onlyCurrent) throws IOException {
         try {
             client.stream(
-                    Methods.snapshot(),
+                    MaintenanceGrpc.getSnapshotMethod(),
                     SnapshotRequest.newBuilder()
                             .setOnlyCurrent(onlyCurrent)
                             .setHeartbeats(true)

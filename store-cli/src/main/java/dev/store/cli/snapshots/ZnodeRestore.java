@@ -10,12 +10,13 @@ import dev.store.api.v1.ImportBatch;
 import dev.store.api.v1.ImportRequest;
 import dev.store.api.v1.ImportScope;
 import dev.store.api.v1.ImportedZnode;
+import dev.store.api.v1.ImportsGrpc;
 import dev.store.api.v1.ListZnodesRequest;
 import dev.store.api.v1.ListZnodesResponse;
 import dev.store.api.v1.ZnodeStatus;
 import dev.store.api.v1.ZnodeType;
+import dev.store.api.v1.ZnodesGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.ExportedMessages;
 import dev.store.cli.command.RestorePlan;
@@ -54,7 +55,7 @@ final class ZnodeRestore implements RestorePlan {
 
     private static GetZnodeResponse get(BlockingClient client, String namespace, String path) {
         return client.unary(
-                Methods.getZnode(),
+                ZnodesGrpc.getGetMethod(),
                 GetZnodeRequest.newBuilder()
                         .setNamespace(namespace)
                         .setPath(path)
@@ -84,7 +85,7 @@ final class ZnodeRestore implements RestorePlan {
         ListZnodesResponse page;
         long bytes = 0;
         do {
-            page = client.unary(Methods.importListZnodes(), request.build());
+            page = client.unary(ImportsGrpc.getListZnodesMethod(), request.build());
             bytes += page.getSerializedSize();
             ExportedMessages.requireFits("the znodes in the cluster", bytes);
             page.getNodesList().forEach(node -> present.put(node.getZnode(), node));
@@ -137,7 +138,7 @@ final class ZnodeRestore implements RestorePlan {
                     .setNamespace(namespace)
                     .setBatch(batch)
                     .build();
-            exempt &= client.unary(Methods.importCheck(), request).getExemptFromAcls();
+            exempt &= client.unary(ImportsGrpc.getCheckMethod(), request).getExemptFromAcls();
         }
         // The server has checked the present ACLs, but a restored ACL applies to the children that follow it.
         for (ImportedZnode node : diff.writes) {
@@ -182,7 +183,7 @@ final class ZnodeRestore implements RestorePlan {
         RestoreWriter writer = new RestoreWriter(client, "Znodes");
         for (ImportBatch batch : batches()) {
             writer.send(
-                    Methods.importWrite(),
+                    ImportsGrpc.getWriteMethod(),
                     id -> ImportRequest.newBuilder()
                             .setNamespace(namespace)
                             .setOperation(id)

@@ -1,8 +1,8 @@
 package dev.store.cli.traffic;
 
 import dev.store.api.v1.GatewayExplainRequest;
+import dev.store.api.v1.GatewayGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.GatewayMethods;
 import dev.store.cli.command.Context;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +47,7 @@ final class GatewayApply extends PolicyApply {
     @Override
     List<String> explain(BlockingClient client, PolicyFile.Policy policy) {
         return client.unary(
-                        GatewayMethods.explain(),
+                        GatewayGrpc.getExplainMethod(),
                         GatewayExplainRequest.newBuilder()
                                 .setNamespace(namespace())
                                 .setGateway(policy.name())

@@ -2,9 +2,9 @@ package dev.store.cli.traffic;
 
 import dev.store.api.v1.GatewayExplainRequest;
 import dev.store.api.v1.GatewayExplainResponse;
+import dev.store.api.v1.GatewayGrpc;
 import dev.store.api.v1.GatewayRateLimit;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.GatewayMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.configuration.ConfigText;
@@ -57,7 +57,7 @@ final class GatewayExplain extends CallCommand {
     /** Sends the request and prints the response. */
     static int explain(CallCommand command, BlockingClient client, GatewayExplainRequest.Builder request)
             throws IOException {
-        GatewayExplainResponse response = client.unary(GatewayMethods.explain(), request.build());
+        GatewayExplainResponse response = client.unary(GatewayGrpc.getExplainMethod(), request.build());
         if (command.json()) {
             command.context.println(json(request.getGateway(), response));
         } else {

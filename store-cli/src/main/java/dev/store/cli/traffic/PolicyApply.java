@@ -4,12 +4,12 @@ import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -96,7 +96,8 @@ abstract class PolicyApply extends CallCommand {
         ConfigPublishResponse response = protection.send(
                 context,
                 confirmed -> client.unary(
-                        ConfigMethods.publish(), request.addAllAllow(confirmed).build()),
+                        ConfigGrpc.getPublishMethod(),
+                        request.addAllAllow(confirmed).build()),
                 ConfigPublishResponse::getWarningsList);
         Map<String, List<String>> notes = new LinkedHashMap<>();
         Map<String, String> texts = new LinkedHashMap<>();

@@ -3,9 +3,9 @@ package dev.store.cli.traffic;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteResponse;
 import dev.store.api.v1.ConfigDeletion;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -60,7 +60,7 @@ abstract class PolicyDelete extends CallCommand {
                 confirmed -> new PolicyEntries(kind)
                         .call(
                                 client,
-                                ConfigMethods.delete(),
+                                ConfigGrpc.getDeleteMethod(),
                                 request.addAllAllow(confirmed).build()),
                 ConfigDeleteResponse::getWarningsList);
         return new PolicyEntries(kind)

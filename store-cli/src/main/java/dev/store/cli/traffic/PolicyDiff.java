@@ -2,8 +2,8 @@ package dev.store.cli.traffic;
 
 import dev.store.api.v1.ConfigDiffRequest;
 import dev.store.api.v1.ConfigDiffResponse;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ReadFlags;
@@ -43,7 +43,7 @@ abstract class PolicyDiff extends CallCommand {
         ConfigDiffResponse response = new PolicyEntries(kind)
                 .call(
                         client,
-                        ConfigMethods.diff(),
+                        ConfigGrpc.getDiffMethod(),
                         ConfigDiffRequest.newBuilder()
                                 .setNamespace(namespace())
                                 .setRead(read.options())

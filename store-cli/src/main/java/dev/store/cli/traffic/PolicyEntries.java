@@ -6,10 +6,10 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.XdsRolloutRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Method;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.configuration.ConfigText;
 import dev.store.cli.print.Json;
+import io.grpc.MethodDescriptor;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +24,8 @@ final class PolicyEntries {
     }
 
     /** Makes a configuration call, and rewords a not-found error in terms of the name instead of the entry. */
-    <Q extends MessageLite, R extends MessageLite> R call(BlockingClient client, Method<Q, R> method, Q request) {
+    <Q extends MessageLite, R extends MessageLite> R call(
+            BlockingClient client, MethodDescriptor<Q, R> method, Q request) {
         try {
             return client.unary(method, request);
         } catch (StoreException e) {

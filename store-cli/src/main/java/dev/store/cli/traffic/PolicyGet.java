@@ -3,8 +3,8 @@ package dev.store.cli.traffic;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigGetResponse;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.ReadFlags;
@@ -39,7 +39,7 @@ abstract class PolicyGet extends CallCommand {
         ConfigGetResponse response = new PolicyEntries(kind)
                 .call(
                         client,
-                        ConfigMethods.get(),
+                        ConfigGrpc.getGetMethod(),
                         ConfigGetRequest.newBuilder()
                                 .setNamespace(namespace())
                                 .setRead(read.options())

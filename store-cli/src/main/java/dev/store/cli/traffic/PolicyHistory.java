@@ -1,10 +1,10 @@
 package dev.store.cli.traffic;
 
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ConfigHistoryResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -42,7 +42,7 @@ abstract class PolicyHistory extends CallCommand {
         ConfigHistoryResponse response = new PolicyEntries(kind)
                 .call(
                         client,
-                        ConfigMethods.history(),
+                        ConfigGrpc.getHistoryMethod(),
                         ConfigHistoryRequest.newBuilder()
                                 .setNamespace(namespace())
                                 .setRead(read.options())

@@ -1,10 +1,10 @@
 package dev.store.cli.traffic;
 
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigListResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -56,7 +56,7 @@ abstract class PolicyList extends CallCommand {
         Listing<ConfigEntry> policies = listing(kind.plural(), columns());
         boolean more = true;
         while (more) {
-            ConfigListResponse page = client.unary(ConfigMethods.list(), request.build());
+            ConfigListResponse page = client.unary(ConfigGrpc.getListMethod(), request.build());
             policies.add(page.getEntriesList());
             more = page.getMore();
             if (more) {

@@ -1,13 +1,13 @@
 package dev.store.cli.traffic;
 
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ConfigHistoryResponse;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigRollbackRequest;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.ConfigMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -68,7 +68,7 @@ abstract class PolicyRollback extends CallCommand {
             ConfigHistoryResponse history = new PolicyEntries(kind)
                     .call(
                             client,
-                            ConfigMethods.history(),
+                            ConfigGrpc.getHistoryMethod(),
                             ConfigHistoryRequest.newBuilder()
                                     .setNamespace(namespace())
                                     .setKey(kind.key(name))
@@ -84,7 +84,7 @@ abstract class PolicyRollback extends CallCommand {
                 confirmed -> new PolicyEntries(kind)
                         .call(
                                 client,
-                                ConfigMethods.rollback(),
+                                ConfigGrpc.getRollbackMethod(),
                                 request.addAllAllow(confirmed).build()),
                 ConfigPublishResponse::getWarningsList);
         return new PolicyEntries(kind)

@@ -1,10 +1,10 @@
 package dev.store.cli.traffic;
 
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.XdsGrpc;
 import dev.store.api.v1.XdsRolloutRequest;
 import dev.store.api.v1.XdsRolloutResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.XdsMethods;
 import dev.store.cli.command.Durations;
 import dev.store.cli.error.ExitCode;
 import java.util.Stack;
@@ -68,7 +68,7 @@ public final class RolloutWait {
             String error = "";
             boolean done;
             try {
-                status = client.unary(XdsMethods.rollout(), change);
+                status = client.unary(XdsGrpc.getRolloutMethod(), change);
                 done = status.getPending() == 0 && (status.getSilentMembersCount() == 0 || status.getRejected() > 0);
             } catch (StoreException e) {
                 error = String.valueOf(e.getMessage());

@@ -3,13 +3,13 @@ package dev.store.cli.traffic;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficExplainResponse;
+import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.TrafficSubscriber;
 import dev.store.api.v1.TrafficSubscriberGroup;
 import dev.store.api.v1.TrafficSubscribersRequest;
 import dev.store.api.v1.TrafficSubscribersResponse;
 import dev.store.api.v1.XdsRolloutRequest;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.TrafficMethods;
 import dev.store.cli.command.Context;
 import dev.store.cli.print.Text;
 import java.util.Map;
@@ -34,7 +34,7 @@ final class SubscriberWarnings {
         Consumer<String> warn = text -> context.err().println(Text.escapeControls("warning: " + text));
         try {
             TrafficSubscribersResponse response = client.unary(
-                    TrafficMethods.subscribers(),
+                    TrafficGrpc.getSubscribersMethod(),
                     TrafficSubscribersRequest.newBuilder()
                             .setNamespace(namespace)
                             .addAllServices(change.getServicesList())
@@ -43,7 +43,7 @@ final class SubscriberWarnings {
                 String ignored = ignored(
                         group,
                         () -> client.unary(
-                                TrafficMethods.explain(),
+                                TrafficGrpc.getExplainMethod(),
                                 TrafficExplainRequest.newBuilder()
                                         .setNamespace(namespace)
                                         .setService(group.getService())

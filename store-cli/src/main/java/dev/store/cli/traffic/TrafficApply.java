@@ -1,8 +1,8 @@
 package dev.store.cli.traffic;
 
 import dev.store.api.v1.TrafficExplainRequest;
+import dev.store.api.v1.TrafficGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.TrafficMethods;
 import dev.store.cli.command.Context;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,7 @@ final class TrafficApply extends PolicyApply {
     @Override
     List<String> explain(BlockingClient client, PolicyFile.Policy policy) {
         return client.unary(
-                        TrafficMethods.explain(),
+                        TrafficGrpc.getExplainMethod(),
                         TrafficExplainRequest.newBuilder()
                                 .setNamespace(namespace())
                                 .setService(policy.name())

@@ -2,8 +2,8 @@ package dev.store.cli.traffic;
 
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.api.v1.TrafficExplainResponse;
+import dev.store.api.v1.TrafficGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.TrafficMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.configuration.ConfigText;
@@ -72,7 +72,7 @@ final class TrafficExplain extends CallCommand {
             request.setPolicy(PolicyFile.of(PolicyKind.TRAFFIC, context, call.file, service)
                     .text());
         }
-        TrafficExplainResponse response = client.unary(TrafficMethods.explain(), request.build());
+        TrafficExplainResponse response = client.unary(TrafficGrpc.getExplainMethod(), request.build());
         if (json()) {
             context.println(json(response));
         } else {

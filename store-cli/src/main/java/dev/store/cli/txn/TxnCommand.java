@@ -1,11 +1,11 @@
 package dev.store.cli.txn;
 
 import dev.store.api.Limits;
+import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.Txn;
 import dev.store.api.v1.TxnRequest;
 import dev.store.api.v1.TxnResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.Methods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Input;
@@ -97,7 +97,7 @@ public final class TxnCommand extends CallCommand {
                 .setRead(read.options())
                 .setTxn(txn.toBuilder().addAllRequiredLocks(RequiredLocks.parse(requiredLocks)))
                 .build();
-        TxnResponse response = client.unary(Methods.txn(), request);
+        TxnResponse response = client.unary(KVGrpc.getTxnMethod(), request);
         TxnPrinter printer = new TxnPrinter(context);
         if (json()) {
             printer.json(response);

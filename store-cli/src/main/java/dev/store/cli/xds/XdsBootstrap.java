@@ -2,8 +2,8 @@ package dev.store.cli.xds;
 
 import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsClientType;
+import dev.store.api.v1.XdsGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.XdsMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.ConnectionConfig;
 import dev.store.cli.command.Context;
@@ -211,7 +211,7 @@ final class XdsBootstrap extends CallCommand {
                 .setSeparateMembers(separateMembers)
                 .setServerName(security.getOrDefault("STORE_SERVER_NAME", ""))
                 .build();
-        String file = grpcClient.unary(XdsMethods.bootstrap(), request).getText();
+        String file = grpcClient.unary(XdsGrpc.getBootstrapMethod(), request).getText();
 
         context.print(file);
         printNotes(request, file, security);

@@ -4,8 +4,8 @@ import dev.store.api.v1.ListXdsClientsRequest;
 import dev.store.api.v1.ListXdsClientsResponse;
 import dev.store.api.v1.XdsClient;
 import dev.store.api.v1.XdsClientKind;
+import dev.store.api.v1.XdsGrpc;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.XdsMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Listing;
@@ -57,7 +57,7 @@ final class XdsClients extends CallCommand {
     @Override
     protected int run(BlockingClient grpcClient) throws IOException {
         ListXdsClientsResponse response = grpcClient.unary(
-                XdsMethods.clients(),
+                XdsGrpc.getListClientsMethod(),
                 ListXdsClientsRequest.newBuilder().setRefused(refused).build());
         Listing<XdsClient> clients = listing("clients", COLUMNS);
         clients.add(response.getClientsList());

@@ -2,9 +2,9 @@ package dev.store.cli.xds;
 
 import dev.store.api.v1.XdsDumpRequest;
 import dev.store.api.v1.XdsDumpResponse;
+import dev.store.api.v1.XdsGrpc;
 import dev.store.api.v1.XdsResource;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.call.XdsMethods;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -40,7 +40,7 @@ final class XdsDump extends CallCommand {
                 XdsDumpRequest.newBuilder().setNode(node).setKind(kind).build();
         boolean any = false;
         while (true) {
-            XdsDumpResponse page = client.unary(XdsMethods.dump(), request);
+            XdsDumpResponse page = client.unary(XdsGrpc.getDumpMethod(), request);
             for (XdsResource resource : page.getResourcesList()) {
                 any = true;
                 // The server has already encoded the resource as JSON.

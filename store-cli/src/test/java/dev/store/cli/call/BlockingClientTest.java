@@ -70,7 +70,10 @@ class BlockingClientTest {
         try (ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(9 << 20)));
                 BlockingClient client = client(10_000, member.endpoint())) {
-            assertThat(client.unary(Methods.get(), GET).getEntry().getValue().size())
+            assertThat(client.unary(KVGrpc.getGetMethod(), GET)
+                            .getEntry()
+                            .getValue()
+                            .size())
                     .isEqualTo(9 << 20);
         }
     }
@@ -83,7 +86,7 @@ class BlockingClientTest {
         try (ScriptedMember member = ScriptedMember.start(
                         ScriptedMember.unary(KVGrpc.getPutMethod(), q -> PutResponse.getDefaultInstance()));
                 BlockingClient client = client(10_000, member.endpoint())) {
-            client.unary(Methods.put(), large);
+            client.unary(KVGrpc.getPutMethod(), large);
 
             assertThat(member.requests()).containsExactly(large);
         }
@@ -95,7 +98,7 @@ class BlockingClientTest {
                         ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(100_000)));
                 BlockingClient client = client(10_000, member.endpoint())) {
             for (int i = 0; i < 100; i++) {
-                client.unary(Methods.get(), GET);
+                client.unary(KVGrpc.getGetMethod(), GET);
             }
             assertThat(member.requests()).hasSize(100);
         }
@@ -111,7 +114,7 @@ class BlockingClientTest {
                     return value(1);
                 }));
                 BlockingClient client = renewing(member, token)) {
-            client.unary(Methods.get(), GET);
+            client.unary(KVGrpc.getGetMethod(), GET);
 
             assertThat(member.requests()).hasSize(2);
         }
@@ -125,7 +128,7 @@ class BlockingClientTest {
                     throw new StoreException(first ? ErrorCode.OUTCOME_UNKNOWN : ErrorCode.UNAUTHENTICATED, "scripted");
                 }));
                 BlockingClient client = renewing(member, token)) {
-            assertThatThrownBy(() -> client.unary(Methods.put(), PUT))
+            assertThatThrownBy(() -> client.unary(KVGrpc.getPutMethod(), PUT))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN));
             assertThat(member.requests()).hasSize(2);
@@ -141,7 +144,7 @@ class BlockingClientTest {
     void anUnreachableMemberIsSkipped() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(1)));
                 BlockingClient client = client(5_000, unusedEndpoint(), member.endpoint())) {
-            client.unary(Methods.get(), GET);
+            client.unary(KVGrpc.getGetMethod(), GET);
 
             assertThat(client.endpoint()).hasToString(member.endpoint());
         }
@@ -153,7 +156,7 @@ class BlockingClientTest {
                     throw new StoreException(ErrorCode.NO_LEADER, "no leader is known");
                 }));
                 BlockingClient client = client(2_000, member.endpoint(), unusedEndpoint(), unusedEndpoint())) {
-            assertThatThrownBy(() -> client.unary(Methods.get(), GET))
+            assertThatThrownBy(() -> client.unary(KVGrpc.getGetMethod(), GET))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.NO_LEADER))
                     .hasMessageContaining("refused");
@@ -167,7 +170,7 @@ class BlockingClientTest {
                 ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.unary(KVGrpc.getGetMethod(), q -> value(1)));
                 BlockingClient client = client(5_000, "127.0.0.1:" + frozen.getLocalPort(), member.endpoint())) {
-            client.unary(Methods.get(), GET);
+            client.unary(KVGrpc.getGetMethod(), GET);
 
             assertThat(member.requests()).hasSize(1);
         }
@@ -183,7 +186,7 @@ class BlockingClientTest {
                     return PutResponse.getDefaultInstance();
                 }));
                 BlockingClient client = client(5_000, member.endpoint())) {
-            client.unary(Methods.put(), PUT);
+            client.unary(KVGrpc.getPutMethod(), PUT);
 
             assertThat(member.requests()).containsExactly(PUT, PUT);
         }
@@ -195,7 +198,7 @@ class BlockingClientTest {
                     throw new StoreException(ErrorCode.CONNECTION_LOST, "lost");
                 }));
                 BlockingClient client = client(5_000, member.endpoint())) {
-            assertThatThrownBy(() -> client.unary(Methods.remove(), RemoveRequest.getDefaultInstance()))
+            assertThatThrownBy(() -> client.unary(ClusterGrpc.getRemoveMethod(), RemoveRequest.getDefaultInstance()))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN));
             assertThat(member.requests()).hasSize(1);
@@ -214,7 +217,7 @@ class BlockingClientTest {
                     throw new StoreException(code, "busy");
                 }));
                 BlockingClient client = client(3_000, member.endpoint(), member.endpoint())) {
-            assertThatThrownBy(() -> client.unary(Methods.remove(), RemoveRequest.getDefaultInstance()))
+            assertThatThrownBy(() -> client.unary(ClusterGrpc.getRemoveMethod(), RemoveRequest.getDefaultInstance()))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.MEMBERSHIP_BUSY))
                     .hasMessage("busy");
@@ -234,8 +237,8 @@ class BlockingClientTest {
                             return MemberChangeResponse.getDefaultInstance();
                         }));
                 BlockingClient client = client(3_000_000, member.endpoint(), unusedEndpoint(), unusedEndpoint())) {
-            client.unary(Methods.get(), GET);
-            client.unary(Methods.remove(), RemoveRequest.getDefaultInstance());
+            client.unary(KVGrpc.getGetMethod(), GET);
+            client.unary(ClusterGrpc.getRemoveMethod(), RemoveRequest.getDefaultInstance());
 
             assertThat(secondsLeft.get(0)).isBetween(900L, 1_000L);
             assertThat(secondsLeft.get(1)).isBetween(2_900L, 3_000L);
@@ -250,7 +253,7 @@ class BlockingClientTest {
     void aWriteWithoutAResponseHasAnUnknownOutcome() throws IOException {
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unresponsive(KVGrpc.getPutMethod()));
                 BlockingClient client = client(300, member.endpoint())) {
-            assertThatThrownBy(() -> client.unary(Methods.put(), PUT))
+            assertThatThrownBy(() -> client.unary(KVGrpc.getPutMethod(), PUT))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OUTCOME_UNKNOWN));
         }
@@ -264,7 +267,7 @@ class BlockingClientTest {
                     throw new StoreException(ErrorCode.COMPACTED, message, Map.of("compact_revision", "17"), null);
                 }));
                 BlockingClient client = client(5_000, member.endpoint())) {
-            assertThatThrownBy(() -> client.unary(Methods.get(), GET))
+            assertThatThrownBy(() -> client.unary(KVGrpc.getGetMethod(), GET))
                     .isInstanceOfSatisfying(StoreException.class, e -> {
                         assertThat(e.code()).isEqualTo(ErrorCode.COMPACTED);
                         assertThat(e).hasMessage(message);
@@ -283,7 +286,7 @@ class BlockingClientTest {
                     return value(1);
                 }));
                 BlockingClient client = client(10_000, member.endpoint())) {
-            client.unary(Methods.get(), GET);
+            client.unary(KVGrpc.getGetMethod(), GET);
 
             assertThat(member.requests()).hasSize(4);
         }
@@ -294,7 +297,7 @@ class BlockingClientTest {
         String one = unusedEndpoint();
         String two = unusedEndpoint();
         try (BlockingClient client = client(60_000, one, two)) {
-            assertThatThrownBy(() -> client.unary(Methods.get(), GET))
+            assertThatThrownBy(() -> client.unary(KVGrpc.getGetMethod(), GET))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNREACHABLE))
                     .hasMessageContaining(one)
@@ -320,7 +323,7 @@ class BlockingClientTest {
                 }
             });
 
-            assertThatThrownBy(() -> client.unary(Methods.get(), GET))
+            assertThatThrownBy(() -> client.unary(KVGrpc.getGetMethod(), GET))
                     .isInstanceOf(StoreException.class)
                     .hasMessageContaining("is this the client port?");
             http.close();
@@ -333,7 +336,7 @@ class BlockingClientTest {
         try (ScriptedMember member =
                         ScriptedMember.start(ScriptedMember.unresponsive(MaintenanceGrpc.getStatusMethod()));
                 BlockingClient client = client(1_000, member.endpoint())) {
-            assertThatThrownBy(() -> client.unary(Methods.get(), GET))
+            assertThatThrownBy(() -> client.unary(KVGrpc.getGetMethod(), GET))
                     .isInstanceOfSatisfying(
                             StoreException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.UNIMPLEMENTED))
                     .hasMessageContaining("is this the client port?");
@@ -352,7 +355,7 @@ class BlockingClientTest {
                         ScriptedMember.start(ScriptedMember.stream(MaintenanceGrpc.getSnapshotMethod(), chunks));
                 BlockingClient client = client(10_000, member.endpoint())) {
             List<SnapshotChunk> read = new ArrayList<>();
-            client.stream(Methods.snapshot(), SnapshotRequest.getDefaultInstance(), 10_000, read::add);
+            client.stream(MaintenanceGrpc.getSnapshotMethod(), SnapshotRequest.getDefaultInstance(), 10_000, read::add);
 
             assertThat(read).isEqualTo(chunks);
         }
