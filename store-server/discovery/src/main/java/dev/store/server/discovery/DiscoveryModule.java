@@ -35,6 +35,7 @@ import dev.store.server.kernel.module.Ports;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.module.ServerModule;
 import dev.store.server.kernel.records.RecordView;
+import dev.store.server.kernel.records.Sweep;
 import dev.store.server.kernel.subscription.Topic;
 import java.net.InetAddress;
 import java.time.Duration;
@@ -148,7 +149,9 @@ public final class DiscoveryModule implements ServerModule {
             threads.every(
                     Duration.ofSeconds(1),
                     "leftovers",
-                    () -> expiry.run(context.replica().info(), context.records(), clock.nanoTime()));
+                    new Sweep(
+                            "leftovers",
+                            () -> expiry.run(context.replica().info(), context.records(), clock.nanoTime())));
         }
         FailoverController failover = new FailoverController(view, regions, progress, context.records());
         context.everyOnLeader(

@@ -15,10 +15,11 @@ import dev.store.server.discovery.request.InstanceRequests;
 import dev.store.server.discovery.view.ServiceView;
 import dev.store.server.discovery.view.SnapshotChange;
 import dev.store.server.kernel.auth.MethodPermission;
-import dev.store.server.kernel.records.ChangeFanOut;
 import dev.store.server.kernel.subscription.SharedMessages;
 import dev.store.server.kernel.subscription.Subscriber;
+import dev.store.server.kernel.subscription.WatchRegistry;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -42,7 +42,8 @@ import org.jspecify.annotations.Nullable;
  * a time that is proportional to their number, and sent as one. That bounds the share of the member's time that the
  * deployment of one service can take.
  */
-final class ServiceWatches implements ServiceDirectory.ChangeListener {
+final class ServiceWatches extends WatchRegistry<ServiceWatches.WatchKey, ServiceWatch>
+        implements ServiceDirectory.ChangeListener {
     static final MethodPermission<WatchServicesRequest> PERMISSION = MethodPermission.readOrFilter(
             AccessKind.ACCESS_KIND_SERVICES,
             request -> request.getReadableOnly() && !request.hasService(),
@@ -52,7 +53,7 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
     private static final Duration HOLD_PER_WATCHER = Duration.ofNanos(250_000);
     private static final int HOLD_UP_TO_WATCHERS = 1_000;
 
-    private record WatchKey(String namespace, @Nullable String service) {
+    record WatchKey(String namespace, @Nullable String service) {
         static WatchKey of(ServiceWatch.WatchScope scope) {
             String service = scope.service();
             return new WatchKey(
@@ -79,38 +80,26 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
 
     private final ServiceView view;
     private final Sources sources;
-    private final ChangeFanOut<WatchKey, ServiceWatch> watches;
     private final SharedMessages<SnapshotChange, List<ByteString>> encoded = new SharedMessages<>();
     /** The services whose changes are being held, and whether there is one. */
     private final Map<WatchKey, Boolean> held = new ConcurrentHashMap<>();
 
-    private final AtomicInteger count = new AtomicInteger();
-    private volatile boolean stopped;
-
     /** @param executor finds the watches that a change affects */
     ServiceWatches(ServiceView view, Sources sources, Executor executor) {
+        super(executor, ServiceWatch::allChanged);
         this.view = view;
         this.sources = sources;
-        this.watches = new ChangeFanOut<>(executor, this::dispatch, this::dispatchAll);
     }
 
     @Override
     public void changed(String namespace, Set<String> services) {
-        if (count.get() > 0) {
+        if (count() > 0) {
             services.forEach(service -> watches.changed(new WatchKey(namespace, service)));
         }
     }
 
     @Override
-    public void replaced() {
-        watches.allChanged();
-    }
-
-    private void dispatchAll() {
-        watches.forEach(ServiceWatch::allChanged);
-    }
-
-    private void dispatch(WatchKey key) {
+    protected void dispatch(WatchKey key) {
         String service = Objects.requireNonNull(key.service);
         // A watch of all services is never held, so that it does not see a later change of another service first.
         watches.subscribers(new WatchKey(key.namespace, null)).forEach(watch -> watch.changed(service));
@@ -119,7 +108,7 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
         }
         Set<ServiceWatch> watchers = watches.subscribers(key);
         watchers.forEach(ServiceWatch::allChanged);
-        if (watchers.size() >= HOLD_FROM_WATCHERS && !stopped) {
+        if (watchers.size() >= HOLD_FROM_WATCHERS && !isStopped()) {
             held.put(key, false);
             sources.timer.accept(HOLD_PER_WATCHER.multipliedBy(Math.min(HOLD_UP_TO_WATCHERS, watchers.size())), () -> {
                 if (Boolean.TRUE.equals(held.remove(key))) {
@@ -166,17 +155,12 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
                                 () -> source.require(sources.regions, view, caller.namespace(), request.getService())),
                 request.getKnownList(),
                 sources.quota.apply(caller.namespace()));
-        count.incrementAndGet();
-        watches.subscribe(WatchKey.of(scope), watch);
-        if (stopped) {
-            subscriber.fail(stopping());
-        }
-        return watch;
+        return add(watch);
     }
 
-    void remove(ServiceWatch watch) {
-        count.decrementAndGet();
-        watches.unsubscribe(WatchKey.of(watch.scope()), watch);
+    @Override
+    protected Collection<WatchKey> keys(ServiceWatch watch) {
+        return List.of(WatchKey.of(watch.scope()));
     }
 
     ServiceView view() {
@@ -190,20 +174,5 @@ final class ServiceWatches implements ServiceDirectory.ChangeListener {
     /** The messages of a change, which all watchers with the same previous version share. */
     List<ByteString> messages(SnapshotChange change) {
         return encoded.get(change, change::messages);
-    }
-
-    /** Closes all current watches. */
-    void closeAll(StoreException cause) {
-        watches.forEach(watch -> watch.subscriber().fail(cause));
-    }
-
-    /** Closes all current and future watches. */
-    void stop() {
-        stopped = true;
-        closeAll(stopping());
-    }
-
-    private static StoreException stopping() {
-        return new StoreException(ErrorCode.NOT_READY, "the member is stopping");
     }
 }

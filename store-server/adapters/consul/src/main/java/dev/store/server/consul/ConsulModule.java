@@ -17,6 +17,7 @@ import dev.store.server.discovery.regions.RegionView;
 import dev.store.server.kernel.module.Ports;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.module.ServerModule;
+import dev.store.server.kernel.records.Sweep;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
@@ -41,9 +42,11 @@ public final class ConsulModule implements ServerModule {
             var _ = permanent.renew();
         });
         OrphanedFlags orphans = new OrphanedFlags(context.replica(), context.reads());
-        context.threads().every(OrphanedFlags.INTERVAL, "Consul flags of deleted keys", () -> {
-            var _ = orphans.sweep();
-        });
+        context.threads()
+                .every(
+                        OrphanedFlags.INTERVAL,
+                        "Consul flags",
+                        new Sweep("the Consul flags of deleted keys", orphans::sweep));
         ports.http()
                 .add((routes, store) -> routes.addBelow(
                         "/v1/",

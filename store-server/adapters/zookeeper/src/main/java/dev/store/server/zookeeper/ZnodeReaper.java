@@ -7,16 +7,12 @@ import dev.store.raft.v1.ZnodeWrites;
 import dev.store.server.kernel.records.TrustedClock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The leader's job that deletes empty containers and expired TTL nodes. Apply checks each node again, because it may have
  * changed meanwhile. A lease would not do, because it would also delete a node that has children.
  */
-final class ZnodeReaper implements Runnable {
-    private static final Logger LOG = LoggerFactory.getLogger(ZnodeReaper.class);
+final class ZnodeReaper {
     private static final Caller JOB = Caller.job("znode-reaper");
 
     /** Even with the longest paths, a command stays below the size of a request. */
@@ -25,7 +21,6 @@ final class ZnodeReaper implements Runnable {
     private final ZnodeTree tree;
     private final ZnodeStore store;
     private final TrustedClock clock;
-    private final AtomicBoolean running = new AtomicBoolean();
 
     ZnodeReaper(ZnodeTree tree, ZnodeStore store, TrustedClock clock) {
         this.tree = tree;
@@ -33,19 +28,9 @@ final class ZnodeReaper implements Runnable {
         this.clock = clock;
     }
 
-    @Override
-    public void run() {
+    CompletableFuture<?> sweep() {
         clock.observe();
-        if (running.compareAndSet(false, true)) {
-            var _ = CompletableFuture.completedFuture(null)
-                    .thenCompose(start -> delete(tree.read(nodes -> nodes.expired(clock))))
-                    .whenComplete((done, failure) -> {
-                        running.set(false);
-                        if (failure != null) {
-                            LOG.debug("could not delete expired znodes: {}", failure.toString());
-                        }
-                    });
-        }
+        return delete(tree.read(nodes -> nodes.expired(clock)));
     }
 
     private CompletableFuture<Void> delete(List<String> paths) {

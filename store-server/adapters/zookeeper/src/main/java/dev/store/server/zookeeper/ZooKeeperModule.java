@@ -58,8 +58,10 @@ public final class ZooKeeperModule implements ServerModule {
     public void open(ServerContext context, Ports ports) throws IOException {
         ZooKeeperSettings settings = context.settings().get(ZooKeeperSettings.class);
         ZnodeStore store = new ZnodeStore(context, tree);
-        context.everyOnLeader(
-                settings.containerCheckInterval(), "znode reaper", new ZnodeReaper(tree, store, context.clock()));
+        context.sweepOnLeader(
+                settings.containerCheckInterval(),
+                "expired znodes",
+                new ZnodeReaper(tree, store, context.clock())::sweep);
         ServicePaths services = new ServicePaths(settings.servicePaths(), tree);
         imports.accept(new TreeImports(context, tree, services));
         ServiceMirror started = new ServiceMirror(context, tree, services, directory, writer.get());

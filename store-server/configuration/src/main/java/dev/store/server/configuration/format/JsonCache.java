@@ -1,15 +1,14 @@
 package dev.store.server.configuration.format;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
 import dev.store.raft.HeapScale;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -24,8 +23,7 @@ public final class JsonCache {
     private record Key(ConfigType type, ByteString checksum, boolean documents) {}
 
     private final long maxHeldBytes;
-    private final Map<Key, ByteString> held = new LinkedHashMap<>(16, 0.75f, true);
-    private long heldBytes;
+    private final Cache<Key, ByteString> held;
 
     public JsonCache() {
         this(HELD_BYTES);
@@ -33,6 +31,11 @@ public final class JsonCache {
 
     JsonCache(long maxHeldBytes) {
         this.maxHeldBytes = maxHeldBytes;
+        this.held = CacheBuilder.newBuilder()
+                .concurrencyLevel(1)
+                .maximumWeight(maxHeldBytes)
+                .weigher((Key _, ByteString json) -> bytes(json))
+                .build();
     }
 
     /** Adds the JSON form of the content to an entry, if the content is structured and the JSON is not too large. */
@@ -53,10 +56,12 @@ public final class JsonCache {
 
     private ByteString held(ConfigEntry entry, boolean documents) {
         Key form = new Key(ConfigTypes.of(entry), entry.getChecksum(), documents);
-        ByteString json = find(form);
+        ByteString json = held.getIfPresent(form);
         if (json == null) {
             json = documents ? documents(entry) : of(entry);
-            keep(form, json);
+            if (json.size() <= maxHeldBytes / 2) {
+                held.put(form, json);
+            }
         }
         return json;
     }
@@ -76,28 +81,12 @@ public final class JsonCache {
         return json == null ? ByteString.EMPTY : json;
     }
 
-    private synchronized @Nullable ByteString find(Key form) {
-        return held.get(form);
-    }
-
-    private synchronized void keep(Key form, ByteString json) {
-        if (json.size() > maxHeldBytes / 2 || held.putIfAbsent(form, json) != null) {
-            return;
-        }
-        heldBytes += bytes(json);
-        var eldest = held.values().iterator();
-        while (heldBytes > maxHeldBytes) {
-            heldBytes -= bytes(eldest.next());
-            eldest.remove();
-        }
-    }
-
     /** Includes the overhead of a map entry, because empty results are cached too. */
-    private static long bytes(ByteString json) {
-        return json.size() + 256L;
+    private static int bytes(ByteString json) {
+        return json.size() + 256;
     }
 
-    synchronized long heldBytes() {
-        return heldBytes;
+    long heldBytes() {
+        return held.asMap().values().stream().mapToLong(JsonCache::bytes).sum();
     }
 }

@@ -13,7 +13,6 @@ import java.util.function.LongConsumer;
  * property takes 20 times its size, and aliases, placeholders and list indexes expand further. Not thread-safe.
  */
 final class ResponseBudget {
-    private static final long IDLE_MEMBER_BYTES = 48L << 20;
     private static final long PROPERTY_BYTES = 220;
 
     private final long maxBytes;
@@ -32,7 +31,7 @@ final class ResponseBudget {
 
     /** Most of the heap that the member and its client data leave free. Large responses are built one at a time. */
     static long availableBytes() {
-        long used = IDLE_MEMBER_BYTES + ResponseMemory.ofProcess().heapOfClientData();
+        long used = ResponseMemory.MEMBER_BYTES + ResponseMemory.ofProcess().heapOfClientData();
         return Math.max(8L << 20, (Runtime.getRuntime().maxMemory() - used) / 8 * 7);
     }
 

@@ -11,6 +11,7 @@ import dev.store.server.configuration.request.EntryName;
 import dev.store.server.configuration.state.ConfigView;
 import dev.store.server.configuration.state.EntryState;
 import dev.store.server.kernel.metrics.MetricsCollector;
+import dev.store.server.kernel.records.SubscriberIndex;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -32,12 +33,12 @@ public final class Subscriptions implements ConfigView.Listener {
             .thenComparing(row -> !row.getFailure().isEmpty())
             .thenComparing(row -> row.getRunningVersion() != row.getMeantVersion());
 
-    private final Map<EntryName, Set<ConfigSubscriberState>> byEntry = new ConcurrentHashMap<>();
+    private final SubscriberIndex<EntryName, ConfigSubscriberState> byEntry = new SubscriberIndex<>();
     /** Keyed by namespace and group, with an empty name. For a whole namespace, the group is empty too. */
-    private final Map<EntryName, Set<ConfigSubscriberState>> byGroup = new ConcurrentHashMap<>();
+    private final SubscriberIndex<EntryName, ConfigSubscriberState> byGroup = new SubscriberIndex<>();
 
     /** The resolving subscribers whose placeholders use an entry. */
-    private final Map<EntryName, Set<ConfigSubscriberState>> byUse = new ConcurrentHashMap<>();
+    private final SubscriberIndex<EntryName, ConfigSubscriberState> byUse = new SubscriberIndex<>();
 
     private final Set<ConfigSubscriberState> all = ConcurrentHashMap.newKeySet();
 
@@ -78,9 +79,9 @@ public final class Subscriptions implements ConfigView.Listener {
     /** Starts or stops to queue the changes of a used entry for a subscriber. */
     void use(ConfigSubscriberState subscriber, EntryName name, boolean uses) {
         if (uses) {
-            join(byUse, name, subscriber);
+            byUse.subscribe(name, subscriber);
         } else {
-            leave(byUse, name, subscriber);
+            byUse.unsubscribe(name, subscriber);
         }
     }
 
@@ -91,35 +92,18 @@ public final class Subscriptions implements ConfigView.Listener {
 
     void add(ConfigSubscriberState subscriber) {
         all.add(subscriber);
-        subscriber.entries().forEach(name -> join(byEntry, name, subscriber));
-        subscriber.groups().forEach(name -> join(byGroup, name, subscriber));
+        subscriber.entries().forEach(name -> byEntry.subscribe(name, subscriber));
+        subscriber.groups().forEach(name -> byGroup.subscribe(name, subscriber));
     }
 
     void remove(ConfigSubscriberState subscriber) {
         all.remove(subscriber);
-        subscriber.entries().forEach(name -> leave(byEntry, name, subscriber));
-        subscriber.groups().forEach(name -> leave(byGroup, name, subscriber));
+        subscriber.entries().forEach(name -> byEntry.unsubscribe(name, subscriber));
+        subscriber.groups().forEach(name -> byGroup.unsubscribe(name, subscriber));
         UsedEntries used = subscriber.used();
         if (used != null) {
-            used.names().forEach(name -> leave(byUse, name, subscriber));
+            used.names().forEach(name -> byUse.unsubscribe(name, subscriber));
         }
-    }
-
-    private static void join(
-            Map<EntryName, Set<ConfigSubscriberState>> index, EntryName name, ConfigSubscriberState subscriber) {
-        index.compute(name, (key, present) -> {
-            Set<ConfigSubscriberState> set = present == null ? ConcurrentHashMap.newKeySet() : present;
-            set.add(subscriber);
-            return set;
-        });
-    }
-
-    private static void leave(
-            Map<EntryName, Set<ConfigSubscriberState>> index, EntryName name, ConfigSubscriberState subscriber) {
-        index.computeIfPresent(name, (key, present) -> {
-            present.remove(subscriber);
-            return present.isEmpty() ? null : present;
-        });
     }
 
     @Override
@@ -148,10 +132,10 @@ public final class Subscriptions implements ConfigView.Listener {
 
     /** The subscribers of an entry, including those that use it through a placeholder. */
     private Set<ConfigSubscriberState> subscribers(EntryName name) {
-        Set<ConfigSubscriberState> entry = byEntry.getOrDefault(name, Set.of());
-        Set<ConfigSubscriberState> group = byGroup.getOrDefault(name.wholeGroup(), Set.of());
-        Set<ConfigSubscriberState> namespace = byGroup.getOrDefault(new EntryName(name.namespace(), "", ""), Set.of());
-        Set<ConfigSubscriberState> using = byUse.getOrDefault(name, Set.of());
+        Set<ConfigSubscriberState> entry = byEntry.subscribers(name);
+        Set<ConfigSubscriberState> group = byGroup.subscribers(name.wholeGroup());
+        Set<ConfigSubscriberState> namespace = byGroup.subscribers(new EntryName(name.namespace(), "", ""));
+        Set<ConfigSubscriberState> using = byUse.subscribers(name);
         if (group.isEmpty() && namespace.isEmpty() && using.isEmpty()) {
             return entry;
         }
@@ -164,7 +148,7 @@ public final class Subscriptions implements ConfigView.Listener {
 
     /** The rollout status of an entry for this member's subscribers. */
     List<ConfigReceipt> rolloutStatus(EntryName name, ConfigView view, String member) {
-        Set<ConfigSubscriberState> using = byUse.getOrDefault(name, Set.of());
+        Set<ConfigSubscriberState> using = byUse.subscribers(name);
         List<ConfigReceipt> rolloutStatus = new ArrayList<>();
         // An instance can use an entry through the placeholders of several subscriptions, and gets one row for them.
         Map<List<Object>, ConfigReceipt> ofUsers = new HashMap<>();

@@ -14,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
@@ -36,7 +35,6 @@ public final class LeftoverExpiry {
 
     private final Supplier<List<Leftover>> leftovers;
     private final long maxKept;
-    private final AtomicInteger inFlight = new AtomicInteger();
     private Map<Leftover, Long> seenNanos = Map.of();
 
     LeftoverExpiry(Supplier<List<Leftover>> leftovers, long maxKept) {
@@ -53,22 +51,18 @@ public final class LeftoverExpiry {
                 new LeftoverExpiry(() -> Leftover.overrides(view), scale * OVERRIDES_PER_512_MIB));
     }
 
-    public void run(ReplicaInfo member, Records records, long nowNanos) {
-        if (inFlight.get() > 0) {
-            return;
-        }
+    public CompletableFuture<?> run(ReplicaInfo member, Records records, long nowNanos) {
         List<List<Leftover>> due = due(nowNanos);
-        if (member.role() != MemberRole.MEMBER_ROLE_LEADER || !member.ready()) {
-            return;
-        }
-        for (List<Leftover> batch : due.subList(0, Math.min(due.size(), MAX_COMMANDS))) {
-            RecordCommand command = RecordCommand.by(JOB.in(batch.get(0).namespace()));
-            batch.forEach(leftover -> leftover.delete(command));
-            // If one of them is used again, the next run deletes the others.
-            CompletableFuture<?> deletion = records.commitAndAwaitViews(command.build());
-            inFlight.incrementAndGet();
-            var _ = deletion.whenComplete((result, failure) -> inFlight.decrementAndGet());
-        }
+        boolean leads = member.role() == MemberRole.MEMBER_ROLE_LEADER && member.ready();
+        return CompletableFuture.allOf(due.stream()
+                .limit(leads ? MAX_COMMANDS : 0)
+                .map(batch -> {
+                    RecordCommand command = RecordCommand.by(JOB.in(batch.get(0).namespace()));
+                    batch.forEach(leftover -> leftover.delete(command));
+                    // If one of them is used again, the next run deletes the others.
+                    return records.commitAndAwaitViews(command.build());
+                })
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     /** The leftovers to delete now, in batches that each belong to one namespace. */

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
  */
 public final class LargeHttpResponses {
     /** Responses of at least this size are large. */
-    public static final int BYTES = 64 << 10;
+    public static final int BYTES = ResponseMemory.COUNTED_BYTES;
 
     /** Shorter than the 10 s after which Armeria sends its own timeout response. */
     private static final Duration TIMEOUT = Duration.ofSeconds(8);

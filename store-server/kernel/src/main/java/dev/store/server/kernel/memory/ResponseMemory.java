@@ -22,13 +22,13 @@ import java.util.function.LongSupplier;
  */
 public final class ResponseMemory {
     /** Smaller responses are not counted, because the accounting would cost more than they do. */
-    static final int COUNTED_BYTES = 64 << 10;
+    public static final int COUNTED_BYTES = 64 << 10;
 
     /** A client that takes longer to read a response, while other calls wait for the memory, is disconnected. */
     static final Duration READ_TIMEOUT = Duration.ofMinutes(1);
 
     /** An idle member, and its buffers of a fixed size. */
-    private static final long MEMBER_BYTES = 48 << 20;
+    public static final long MEMBER_BYTES = 48 << 20;
 
     private static final CompletableFuture<Void> NOW = CompletableFuture.completedFuture(null);
     /** All nodes in a process share one budget. */

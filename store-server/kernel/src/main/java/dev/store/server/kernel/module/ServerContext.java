@@ -11,10 +11,13 @@ import dev.store.server.kernel.peer.GrpcMembers;
 import dev.store.server.kernel.quota.Quotas;
 import dev.store.server.kernel.read.Reads;
 import dev.store.server.kernel.records.Records;
+import dev.store.server.kernel.records.Sweep;
 import dev.store.server.kernel.records.TrustedClock;
 import dev.store.server.kernel.settings.ServerSettings;
 import dev.store.server.kernel.snapshot.SnapshotStreams;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * The shared components that a node gives to each of its modules.
@@ -56,5 +59,10 @@ public record ServerContext(
                 job.run();
             }
         });
+    }
+
+    /** Runs a {@link Sweep} periodically on the leader. */
+    public void sweepOnLeader(Duration interval, String name, Supplier<CompletableFuture<?>> deletion) {
+        everyOnLeader(interval, name, new Sweep(name, deletion));
     }
 }

@@ -73,13 +73,13 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     private final AdvancedTlsX509KeyManager key = new AdvancedTlsX509KeyManager();
     private final DialedMembers dialed = new DialedMembers();
     private final TlsConnections connections;
-    private final ReloadingTrustManager members;
+    private final NodeTrustManager members;
     private final CertificateExpiry expiry;
     private final ThreadPoolExecutor handshakes =
             pool(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), "store-tls");
     private final ThreadPoolExecutor memberHandshakes = pool(1, "store-tls-members");
     private final ScheduledExecutorService poller;
-    private final ReloadingTrustManager clientTrust;
+    private final NodeTrustManager clientTrust;
 
     private volatile TlsCredentials credentials;
     private volatile Contexts contexts;
@@ -108,8 +108,8 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         this.files = CredentialFiles.read(settings, providerAuthorities);
         this.credentials = TlsCredentials.of(files, ownName, clock.instant());
         take(credentials);
-        this.members = new ReloadingTrustManager(this::credentials, names, dialed);
-        this.clientTrust = new ReloadingTrustManager(this::credentials, null, dialed);
+        this.members = new NodeTrustManager(this::credentials, names, dialed);
+        this.clientTrust = new NodeTrustManager(this::credentials, null, dialed);
         this.contexts = contexts();
         // A dedicated thread, because the files may be on a network file system that hangs.
         this.poller = Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("store-certificates", true));
@@ -193,7 +193,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     }
 
     private static SslContext common(
-            SslContextBuilder builder, SslProvider provider, ReloadingTrustManager trust, String... protocols)
+            SslContextBuilder builder, SslProvider provider, NodeTrustManager trust, String... protocols)
             throws SSLException {
         return builder.trustManager(trust)
                 .sslProvider(provider)

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * A trust manager that always uses the node's current CAs and revocation lists. It does not verify host names: a
  * member's address may change, and its certificate identifies it by name.
  */
-final class ReloadingTrustManager extends X509ExtendedTrustManager {
+final class NodeTrustManager extends X509ExtendedTrustManager {
     private final Supplier<TlsCredentials> credentials;
     private final @Nullable MemberNames members;
     private final DialedMembers dialed;
@@ -25,7 +25,7 @@ final class ReloadingTrustManager extends X509ExtendedTrustManager {
      * @param members accept only member certificates with these names; null to accept any trusted certificate
      * @param dialed records the certificates of the members that this node connects to
      */
-    ReloadingTrustManager(Supplier<TlsCredentials> credentials, @Nullable MemberNames members, DialedMembers dialed) {
+    NodeTrustManager(Supplier<TlsCredentials> credentials, @Nullable MemberNames members, DialedMembers dialed) {
         this.credentials = credentials;
         this.members = members;
         this.dialed = dialed;

@@ -83,8 +83,7 @@ public final class AccessModule implements ServerModule {
                         revision);
         ExpiredCredentials expired = new ExpiredCredentials(
                 accounts(), context.replica(), context.clock(), ExpiredCredentials.KEPT_TOKENS, audit);
-        context.threads().every(ExpiredCredentials.INTERVAL, "credential expiry", () -> {
-            var _ = expired.run(System.currentTimeMillis());
-        });
+        context.sweepOnLeader(
+                ExpiredCredentials.INTERVAL, "expired credentials", () -> expired.run(System.currentTimeMillis()));
     }
 }

@@ -1,6 +1,5 @@
 package dev.store.server.keys.accounts;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.raft.Caller;
@@ -13,6 +12,7 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.AccessLoginRecord;
 import dev.store.raft.v1.AccessTokenRecord;
 import dev.store.server.kernel.records.RecordAge;
+import dev.store.server.kernel.records.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -21,8 +21,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes expired logins and service tokens, which would otherwise count against the limits of the cluster forever. Each
@@ -31,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class ExpiredCredentials {
     public static final Caller JOB = Caller.job("credential-expiry");
 
-    /** How often each member should call {@link #run}. */
+    /** How often the leader should call {@link #run}. */
     public static final Duration INTERVAL = Duration.ofMinutes(10);
 
     /** The tokens that expired last stay listed, so that an operator can see why a client is refused. */
@@ -39,8 +37,6 @@ public final class ExpiredCredentials {
 
     /** Covers members whose clocks are behind, and which still accept the credential. */
     private static final Duration GRACE = Duration.ofHours(1);
-
-    private static final Logger LOG = LoggerFactory.getLogger(ExpiredCredentials.class);
 
     private static final int RECORDS_PER_COMMAND = 100;
 
@@ -64,24 +60,8 @@ public final class ExpiredCredentials {
         this.ages = ages;
     }
 
-    /** Deletes the expired credentials if this member leads. A failure is logged, not returned. */
     public CompletableFuture<?> run(long wallTimeMs) {
-        return replica.info().ready() && replica.isLeader()
-                ? deleteExpiredAt(wallTimeMs - GRACE.toMillis())
-                : CompletableFuture.completedFuture(null);
-    }
-
-    private CompletableFuture<?> deleteExpiredAt(long cutoffMs) {
-        return CompletableFuture.completedFuture(cutoffMs)
-                .thenApply(this::expired)
-                .thenCompose(this::deleteAll)
-                .exceptionally(failure -> {
-                    LOG.warn(
-                            "could not delete expired logins and tokens; trying again in {} minutes: {}",
-                            INTERVAL.toMinutes(),
-                            failure.toString());
-                    return null;
-                });
+        return Sweep.inBatches(expired(wallTimeMs - GRACE.toMillis()), RECORDS_PER_COMMAND, this::deleteBatch);
     }
 
     private List<Credential> expired(long cutoffMs) {
@@ -94,14 +74,6 @@ public final class ExpiredCredentials {
                 .skip(keptTokens);
         return Stream.concat(expired.stream().filter(credential -> !isToken(credential)), tokens)
                 .toList();
-    }
-
-    private CompletableFuture<Void> deleteAll(List<Credential> expired) {
-        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-        for (List<Credential> batch : Lists.partition(expired, RECORDS_PER_COMMAND)) {
-            done = done.thenCompose(previous -> deleteBatch(batch));
-        }
-        return done;
     }
 
     private CompletableFuture<Void> deleteBatch(List<Credential> batch) {

@@ -37,8 +37,10 @@ public final class LockModule implements ServerModule {
                 waitingCalls);
         ObserveStreams observers = new ObserveStreams(context);
         open = new Open(waitingCalls, observers);
-        serverContext.everyOnLeader(
-                BarrierReaper.INTERVAL, "abandoned barriers", new BarrierReaper(barriers, serverContext.records()));
+        serverContext.sweepOnLeader(
+                BarrierReaper.INTERVAL,
+                "abandoned barriers",
+                new BarrierReaper(barriers, serverContext.records())::sweep);
         ports.grpc().add(new LockService(context, observers, serverContext.quotas()));
     }
 

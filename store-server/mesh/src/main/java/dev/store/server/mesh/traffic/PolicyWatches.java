@@ -11,24 +11,24 @@ import dev.store.server.configuration.canary.CanaryCandidate;
 import dev.store.server.kernel.grpc.ResponseHeaders;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.quota.Quotas;
-import dev.store.server.kernel.records.ChangeFanOut;
 import dev.store.server.kernel.records.Records;
 import dev.store.server.kernel.subscription.SharedMessages;
 import dev.store.server.kernel.subscription.Subscriber;
+import dev.store.server.kernel.subscription.WatchRegistry;
 import dev.store.server.mesh.policy.TrafficPolicies;
+import java.util.Collection;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** Fans out policy changes to this member's watches. A change wakes only the watches that cover its service. */
-final class PolicyWatches implements TrafficPolicies.Listener {
+final class PolicyWatches extends WatchRegistry<PolicyWatches.WatchKey, PolicyWatch>
+        implements TrafficPolicies.Listener {
     private static final ReadOptions FROM_MEMORY = ReadOptions.newBuilder()
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
             .build();
 
     /** The key of a subscription. An empty service name means all services. */
-    private record WatchKey(String namespace, String service) {}
+    record WatchKey(String namespace, String service) {}
 
     private final TrafficPolicies policies;
     private final Records records;
@@ -36,35 +36,23 @@ final class PolicyWatches implements TrafficPolicies.Listener {
     private final Quotas quotas;
     private final SharedMessages<PolicyWatch.Sources, PolicyWatch.Encoded> encoded = new SharedMessages<>();
 
-    private final ChangeFanOut<WatchKey, PolicyWatch> watches;
-    private final AtomicInteger count = new AtomicInteger();
-    private volatile boolean stopped;
-
     PolicyWatches(TrafficPolicies policies, ServerContext context) {
+        super(context.threads().watches(), PolicyWatch::allChanged);
         this.policies = policies;
         this.records = context.records();
         this.headers = context.headers();
         this.quotas = context.quotas();
-        this.watches = new ChangeFanOut<>(context.threads().watches(), this::dispatch, this::dispatchAll);
     }
 
     @Override
     public void changed(String namespace, String service) {
-        if (count.get() > 0) {
+        if (count() > 0) {
             watches.changed(new WatchKey(namespace, service));
         }
     }
 
     @Override
-    public void replaced() {
-        watches.allChanged();
-    }
-
-    private void dispatchAll() {
-        watches.forEach(PolicyWatch::allChanged);
-    }
-
-    private void dispatch(WatchKey place) {
+    protected void dispatch(WatchKey place) {
         watches.subscribers(place).forEach(watch -> watch.changed(place.service));
         watches.subscribers(new WatchKey(place.namespace, "")).forEach(watch -> watch.changed(place.service));
     }
@@ -85,12 +73,7 @@ final class PolicyWatches implements TrafficPolicies.Listener {
                 request,
                 records.fresh(FROM_MEMORY),
                 quotas.watch(namespace));
-        count.incrementAndGet();
-        forEachKey(watch, key -> watches.subscribe(key, watch));
-        if (stopped) {
-            subscriber.fail(stopping());
-        }
-        return watch;
+        return add(watch);
     }
 
     private static void requireAtMostLimit(String field, int size, String alternative) {
@@ -101,16 +84,13 @@ final class PolicyWatches implements TrafficPolicies.Listener {
         }
     }
 
-    void remove(PolicyWatch watch) {
-        count.decrementAndGet();
-        forEachKey(watch, key -> watches.unsubscribe(key, watch));
-    }
-
-    private static void forEachKey(PolicyWatch watch, Consumer<WatchKey> action) {
+    @Override
+    protected Collection<WatchKey> keys(PolicyWatch watch) {
         PolicyWatch.WatchScope scope = watch.scope();
-        for (String service : scope.services().isEmpty() ? Set.of("") : scope.services()) {
-            action.accept(new WatchKey(scope.namespace(), service));
-        }
+        return (scope.services().isEmpty() ? Set.of("") : scope.services())
+                .stream()
+                        .map(service -> new WatchKey(scope.namespace(), service))
+                        .toList();
     }
 
     TrafficPolicies policies() {
@@ -124,24 +104,5 @@ final class PolicyWatches implements TrafficPolicies.Listener {
     /** A header with the revision that the view has reached. */
     ResponseHeader reached() {
         return headers.at(records.reached());
-    }
-
-    int count() {
-        return count.get();
-    }
-
-    /** Closes all current watches. */
-    void closeAll(StoreException cause) {
-        watches.forEach(watch -> watch.subscriber().fail(cause));
-    }
-
-    /** Closes all current and future watches. */
-    void stop() {
-        stopped = true;
-        closeAll(stopping());
-    }
-
-    private static StoreException stopping() {
-        return new StoreException(ErrorCode.NOT_READY, "the member is stopping");
     }
 }

@@ -1,17 +1,15 @@
 package dev.store.server.consul.catalog;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.linecorp.armeria.common.HttpData;
 import dev.store.server.consul.protocol.ConsulResponse;
 import dev.store.server.consul.request.BlockingQueries;
 import dev.store.server.consul.request.ConsulRequest;
 import dev.store.server.consul.request.ServiceReads;
 import dev.store.server.kernel.http.LargeHttpResponses;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An LRU cache of serialized instance lists. A list is valid until its service changes, and serializing it costs more
@@ -26,10 +24,11 @@ final class InstanceListCache {
     /** The parameters that select instances or change their format. */
     private static final List<String> UNCACHEABLE_PARAMETERS = List.of("tag", "filter", "node-meta", "near", "pretty");
 
-    /** In access order, least recently used first. Guarded by this, as is the total size. */
-    private final Map<CacheKey, CachedList> lists = new LinkedHashMap<>(16, 0.75f, true);
-
-    private long bytes;
+    private final Cache<CacheKey, CachedList> lists = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(MAX_TOTAL_BYTES)
+            .weigher((CacheKey _, CachedList list) -> list.size())
+            .build();
 
     /**
      * The cache key.
@@ -53,7 +52,7 @@ final class InstanceListCache {
     /** Wraps a query so that it returns the cached list if the service has not changed. */
     BlockingQueries.Query cached(ConsulRequest request, CacheKey cacheKey, BlockingQueries.Query query) {
         return (read, known) -> {
-            CachedList written = get(cacheKey);
+            CachedList written = lists.getIfPresent(cacheKey);
             if (written == null || !isCacheable(request, cacheKey.service)) {
                 return query.execute(read, known);
             }
@@ -75,21 +74,9 @@ final class InstanceListCache {
             ConsulRequest request, CacheKey cacheKey, ServiceReads.Result found, ConsulResponse response) {
         return response.serialized(request.context(), false).thenApply(written -> {
             if (!found.instances().isEmpty() && written.body().rest() == null) {
-                put(cacheKey, new CachedList(found.index(), written.body().head()));
+                lists.put(cacheKey, new CachedList(found.index(), written.body().head()));
             }
             return written;
         });
-    }
-
-    private synchronized @Nullable CachedList get(CacheKey cacheKey) {
-        return lists.get(cacheKey);
-    }
-
-    private synchronized void put(CacheKey cacheKey, CachedList written) {
-        CachedList before = lists.put(cacheKey, written);
-        bytes += written.size() - (before == null ? 0 : before.size());
-        for (Iterator<CachedList> eldest = lists.values().iterator(); bytes > MAX_TOTAL_BYTES; eldest.remove()) {
-            bytes -= eldest.next().size();
-        }
     }
 }

@@ -1,6 +1,5 @@
 package dev.store.server.consul.kv;
 
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import dev.store.raft.Replica;
 import dev.store.raft.keyspace.KeyRange;
@@ -11,14 +10,13 @@ import dev.store.server.consul.model.CompanionKeys;
 import dev.store.server.consul.model.KeyWrites;
 import dev.store.server.consul.request.LocalLockState;
 import dev.store.server.kernel.read.Reads;
+import dev.store.server.kernel.records.Sweep;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Deletes the companion keys with flags and lock index whose key was deleted through another interface. Each run scans a part of the
@@ -27,8 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class OrphanedFlags {
     /** How often {@link #sweep} should be called. */
     public static final Duration INTERVAL = Duration.ofHours(1);
-
-    private static final Logger LOG = LoggerFactory.getLogger(OrphanedFlags.class);
 
     /** A run ends once it has read this much, or holds this much of orphans' keys. */
     private static final long READ_BYTES = 64 << 20;
@@ -54,17 +50,12 @@ public final class OrphanedFlags {
         this.reads = reads;
     }
 
-    /** Cleans up the next part of the keyspace. A failure is logged, not returned. */
+    /** Cleans up the next part of the keyspace.  */
     public CompletableFuture<?> sweep() {
         if (!replica.info().ready()) {
             return CompletableFuture.completedFuture(null);
         }
-        return reads.large(LocalLockState.LOCAL, this::deletedKeysByNamespace)
-                .thenCompose(this::deleteFlags)
-                .exceptionally(failure -> {
-                    LOG.debug("could not delete the Consul flags of deleted keys: {}", failure.toString());
-                    return null;
-                });
+        return reads.large(LocalLockState.LOCAL, this::deletedKeysByNamespace).thenCompose(this::deleteFlags);
     }
 
     private Map<String, List<ByteString>> deletedKeysByNamespace(KeyspaceView view) {
@@ -100,18 +91,15 @@ public final class OrphanedFlags {
     }
 
     private CompletableFuture<Void> deleteFlags(Map<String, List<ByteString>> deleted) {
-        CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
+        CompletableFuture<?> done = CompletableFuture.completedFuture(null);
         for (Map.Entry<String, List<ByteString>> namespace : deleted.entrySet()) {
-            for (List<ByteString> keys : Lists.partition(namespace.getValue(), KEYS_PER_TXN)) {
-                done = done.thenCompose(previous -> {
-                            Command.Builder command =
-                                    LocalLockState.JOB.in(namespace.getKey()).command();
-                            keys.forEach(key -> command.getTxnBuilder().addThen(KeyWrites.deleteFlagsIfAbsent(key)));
-                            return replica.propose(command.build());
-                        })
-                        .thenAccept(result -> {});
-            }
+            done = done.thenCompose(_ -> Sweep.inBatches(namespace.getValue(), KEYS_PER_TXN, keys -> {
+                Command.Builder command =
+                        LocalLockState.JOB.in(namespace.getKey()).command();
+                keys.forEach(key -> command.getTxnBuilder().addThen(KeyWrites.deleteFlagsIfAbsent(key)));
+                return replica.propose(command.build());
+            }));
         }
-        return done;
+        return done.thenAccept(_ -> {});
     }
 }
