@@ -8,6 +8,7 @@ import java.security.KeyStore;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
@@ -18,10 +19,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * names.
  */
 final class ReloadingTrustManager extends X509ExtendedTrustManager {
-    private final ReloadingValue<X509ExtendedTrustManager> files;
+    private final Supplier<X509ExtendedTrustManager> files;
 
     ReloadingTrustManager(Path authorities) {
-        this.files = new ReloadingValue<>(List.of(authorities), () -> read(authorities));
+        this.files = Reloader.onUse(List.of(authorities), () -> read(authorities));
     }
 
     /** The trust manager for the CAs that are now in the file. */

@@ -59,7 +59,7 @@ public final class TlsFiles {
         // A replacement that is not valid yet takes effect when it is.
         Supplier<CertificateAndKey> reader =
                 () -> CertificateAndKey.read(certificate, secret).checkTime(certificate);
-        return new TlsFiles(trust, new ReloadingValue<>(List.of(certificate, secret), reader), "");
+        return new TlsFiles(trust, Reloader.onUse(List.of(certificate, secret), reader), "");
     }
 
     /** The current content of the files, which never changes. The result is the same object for as long as the content is. */

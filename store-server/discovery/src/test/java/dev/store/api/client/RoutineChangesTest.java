@@ -35,12 +35,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests that an application behind one address keeps its lock, its place in a queue and its watch through routine changes. */
 @Timeout(120)
+@Order(1) // Its long waits would otherwise come last.
+@Execution(ExecutionMode.CONCURRENT)
 class RoutineChangesTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(15);

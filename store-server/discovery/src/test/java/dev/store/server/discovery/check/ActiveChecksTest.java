@@ -38,10 +38,13 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Tests active health checks against small real servers. */
 @Timeout(120)
 @Order(2) // Its long waits would otherwise come last.
+@Execution(ExecutionMode.CONCURRENT)
 class ActiveChecksTest {
     private TestCluster cluster;
     private HttpServer http;

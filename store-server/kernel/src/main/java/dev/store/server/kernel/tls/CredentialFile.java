@@ -1,5 +1,6 @@
 package dev.store.server.kernel.tls;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.files.FileAccess;
 import dev.store.api.tls.PemFile;
 import java.io.IOException;
@@ -8,35 +9,23 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
-import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** The contents of a certificate, key or CRL file at the time it was read. */
-final class CredentialFile {
+record CredentialFile(String setting, Path path, ByteString bytes) {
     private static final int MAX_BYTES = 16 << 20;
-
-    private final String setting;
-    private final Path path;
-    private final byte[] bytes;
-
-    private CredentialFile(String setting, Path path, byte[] bytes) {
-        this.setting = setting;
-        this.path = path;
-        this.bytes = bytes;
-    }
 
     /**
      * @param setting the setting that names the file, for error messages
      */
     static CredentialFile read(String setting, Path path) {
-        CredentialFile unread = new CredentialFile(setting, path, new byte[0]);
+        CredentialFile unread = new CredentialFile(setting, path, ByteString.EMPTY);
         try {
             long size = Files.size(path);
             if (size > MAX_BYTES) {
                 throw unread.invalid("has " + size + " bytes", "at most " + MAX_BYTES);
             }
-            return new CredentialFile(setting, path, Files.readAllBytes(path));
+            return new CredentialFile(setting, path, ByteString.copyFrom(Files.readAllBytes(path)));
         } catch (NoSuchFileException e) {
             throw unread.invalid(
                     "does not exist",
@@ -47,18 +36,9 @@ final class CredentialFile {
         }
     }
 
-    byte[] bytes() {
-        return bytes.clone();
-    }
-
-    /** Whether another file has the same contents. */
-    boolean sameAs(@Nullable CredentialFile other) {
-        return other != null && Arrays.equals(bytes, other.bytes);
-    }
-
     /** The certificates of a PEM file, in order. There is at least one. */
     List<X509Certificate> certificates() {
-        return PemFile.parse(bytes, this::invalid).certificates();
+        return PemFile.parse(bytes.toByteArray(), this::invalid).certificates();
     }
 
     /**
@@ -67,7 +47,7 @@ final class CredentialFile {
      * @param source names the certificate in error messages
      */
     PrivateKey key(X509Certificate certificate, String source) {
-        return PemFile.parse(bytes, this::invalid).key(certificate, source);
+        return PemFile.parse(bytes.toByteArray(), this::invalid).key(certificate, source);
     }
 
     /** Creates an exception that describes a problem with this file. */

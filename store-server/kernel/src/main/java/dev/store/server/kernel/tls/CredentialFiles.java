@@ -35,13 +35,4 @@ record CredentialFiles(
     private static CredentialFile read(String setting, Optional<Path> path) {
         return CredentialFile.read(setting, path.orElseThrow());
     }
-
-    boolean sameAs(CredentialFiles other) {
-        return certificate.sameAs(other.certificate)
-                && key.sameAs(other.key)
-                && authorities.sameAs(other.authorities)
-                && providers.entrySet().stream()
-                        .allMatch(each -> each.getValue().sameAs(other.providers.get(each.getKey())))
-                && (revocations == null || other.revocations == null || revocations.sameAs(other.revocations));
-    }
 }

@@ -3,6 +3,7 @@ package dev.store.server.kernel.tls;
 import static io.netty.handler.ssl.ApplicationProtocolNames.HTTP_1_1;
 import static io.netty.handler.ssl.ApplicationProtocolNames.HTTP_2;
 
+import dev.store.api.tls.Reloader;
 import dev.store.raft.MemberTls;
 import dev.store.server.kernel.admission.Lane;
 import dev.store.server.kernel.settings.ClientCertificates;
@@ -66,9 +67,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     private static final AttributeKey<NodeTls> SERVED_BY = AttributeKey.valueOf("store-tls");
 
     private final TlsSettings settings;
-    private final Map<String, Path> providerAuthorities;
     private final MemberNames names;
-    private final String ownName;
     private final Clock clock;
     private final AdvancedTlsX509KeyManager key = new AdvancedTlsX509KeyManager();
     private final DialedMembers dialed = new DialedMembers();
@@ -81,11 +80,10 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     private final ScheduledExecutorService poller;
     private final NodeTrustManager clientTrust;
 
-    private volatile TlsCredentials credentials;
+    private final Reloader<CredentialFiles, TlsCredentials> files;
     private volatile Contexts contexts;
     private final AtomicLong generation = new AtomicLong();
     // Guarded by this.
-    private CredentialFiles files;
     private @Nullable String problem;
     private volatile @Nullable String persistentProblem;
 
@@ -99,15 +97,14 @@ public final class NodeTls implements MemberTls, AutoCloseable {
 
     private NodeTls(TlsSettings settings, String node, Map<String, Path> providerAuthorities, Clock clock) {
         this.names = new MemberNames(settings.memberName());
-        this.providerAuthorities = providerAuthorities;
         this.connections = new TlsConnections(this::credentials, this::isMember, System::nanoTime, clock);
         this.settings = settings;
-        this.ownName = names.of(node);
         this.clock = clock;
         this.expiry = new CertificateExpiry(clock, LOG::warn);
-        this.files = CredentialFiles.read(settings, providerAuthorities);
-        this.credentials = TlsCredentials.of(files, ownName, clock.instant());
-        take(credentials);
+        this.files = new Reloader<>(
+                () -> CredentialFiles.read(settings, providerAuthorities),
+                read -> TlsCredentials.of(read, names.of(node), clock.instant()));
+        take(credentials());
         this.members = new NodeTrustManager(this::credentials, names, dialed);
         this.clientTrust = new NodeTrustManager(this::credentials, null, dialed);
         this.contexts = contexts();
@@ -153,7 +150,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
         if (settings.provider() != TlsProvider.BORINGSSL) {
             return false;
         }
-        String obstacle = BoringSsl.obstacle(credentials.chain().get(0).getPublicKey());
+        String obstacle = BoringSsl.obstacle(credentials().chain().get(0).getPublicKey());
         if (obstacle != null) {
             LOG.warn("using the JDK's TLS instead of BoringSSL, because {}", obstacle);
         }
@@ -249,7 +246,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
             return null;
         }
         List<X509Certificate> chain = TlsConnections.chain(handler.engine().getSession());
-        return chain.isEmpty() ? null : tls.credentials.describe(chain);
+        return chain.isEmpty() ? null : tls.credentials().describe(chain);
     }
 
     /** Whether a connection uses TLS. */
@@ -272,7 +269,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     }
 
     private boolean isMember(List<X509Certificate> chain) {
-        return !chain.isEmpty() && names.matches(chain.get(0)) && credentials.trustsMember(chain);
+        return !chain.isEmpty() && names.matches(chain.get(0)) && credentials().trustsMember(chain);
     }
 
     /** The configured {@code tls.mode}. */
@@ -282,12 +279,12 @@ public final class NodeTls implements MemberTls, AutoCloseable {
 
     /** The earliest expiry of the certificates that this node needs. */
     public Instant expiresAt() {
-        return CertificateExpiry.earliest(credentials, clock.instant());
+        return CertificateExpiry.earliest(credentials(), clock.instant());
     }
 
     /** The expiry of each certificate that this node uses, by subject. */
     public Map<String, Instant> certificates() {
-        return credentials
+        return credentials()
                 .all()
                 .collect(Collectors.toMap(
                         TlsCredentials::subject,
@@ -298,7 +295,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     /** Warnings for operators: files that cannot be reloaded, and certificates that expire soon. */
     public List<String> problems() {
         String unusable = persistentProblem;
-        List<String> soon = expiry.soon(credentials);
+        List<String> soon = expiry.soon(credentials());
         return unusable == null
                 ? soon
                 : Stream.concat(Stream.of(unusable), soon.stream()).toList();
@@ -315,12 +312,8 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     /** Reloads the files if they have changed, and closes connections whose certificate is no longer valid. */
     synchronized void reload() {
         try {
-            CredentialFiles now = CredentialFiles.read(settings, providerAuthorities);
-            if (!now.sameAs(files)) {
-                TlsCredentials next = TlsCredentials.of(now, ownName, clock.instant());
-                files = now;
-                credentials = next;
-                take(next);
+            if (files.reload()) {
+                take(credentials());
                 Contexts previous = contexts;
                 contexts = contexts();
                 previous.release();
@@ -340,9 +333,9 @@ public final class NodeTls implements MemberTls, AutoCloseable {
             }
             problem = found;
         }
-        dialed.check(credentials);
+        dialed.check(credentials());
         connections.closeExpired();
-        expiry.check(credentials);
+        expiry.check(credentials());
     }
 
     private void take(TlsCredentials next) {
@@ -350,7 +343,7 @@ public final class NodeTls implements MemberTls, AutoCloseable {
     }
 
     private TlsCredentials credentials() {
-        return credentials;
+        return files.value();
     }
 
     @Override

@@ -76,7 +76,7 @@ public final class ProxyCertificates implements AutoCloseable {
 
         /** The certificate and any intermediate certificates, as PEM. */
         public ByteString certificate() {
-            return ByteString.copyFrom(certificate.bytes());
+            return certificate.bytes();
         }
 
         /** The certificate itself, without the intermediate ones. */
@@ -86,11 +86,11 @@ public final class ProxyCertificates implements AutoCloseable {
 
         /** The private key, as PEM. Only the certificate's subject may receive it. */
         public ByteString key() {
-            return ByteString.copyFrom(key.bytes());
+            return key.bytes();
         }
 
         private boolean sameAs(@Nullable Pair other) {
-            return other != null && certificate.sameAs(other.certificate) && key.sameAs(other.key);
+            return other != null && certificate.equals(other.certificate) && key.equals(other.key);
         }
     }
 
@@ -170,7 +170,7 @@ public final class ProxyCertificates implements AutoCloseable {
     /** The CA bundle, as PEM; empty if there is no such file. */
     public ByteString authorities() {
         CredentialFile file = state.authorities;
-        return file == null ? ByteString.EMPTY : ByteString.copyFrom(file.bytes());
+        return file == null ? ByteString.EMPTY : file.bytes();
     }
 
     /** The revocation lists for proxies. */
@@ -197,9 +197,7 @@ public final class ProxyCertificates implements AutoCloseable {
         List<String> known = before.problems;
         now.problems.stream().filter(problem -> !known.contains(problem)).forEach(LOG::warn);
         CredentialFile authorities = now.authorities;
-        boolean same = authorities == null
-                ? before.authorities == null
-                : before.authorities != null && authorities.sameAs(before.authorities);
+        boolean same = authorities == null ? before.authorities == null : authorities.equals(before.authorities);
         return !same
                 || !now.revocations.equals(before.revocations)
                 || !now.pairs.keySet().equals(before.pairs.keySet())

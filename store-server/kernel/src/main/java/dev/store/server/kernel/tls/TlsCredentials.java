@@ -1,6 +1,5 @@
 package dev.store.server.kernel.tls;
 
-import java.io.ByteArrayInputStream;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.cert.CRLException;
@@ -169,7 +168,7 @@ record TlsCredentials(
             return List.of();
         }
         try {
-            Collection<X509CRL> lists = factory().generateCRLs(new ByteArrayInputStream(file.bytes())).stream()
+            Collection<X509CRL> lists = factory().generateCRLs(file.bytes().newInput()).stream()
                     .map(X509CRL.class::cast)
                     .toList();
             if (lists.isEmpty()) {
