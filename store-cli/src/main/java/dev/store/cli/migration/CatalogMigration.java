@@ -13,6 +13,7 @@ import dev.store.api.v1.Txn;
 import dev.store.api.v1.WhoAmIRequest;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Input;
+import dev.store.cli.command.Transactions;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.io.IOException;

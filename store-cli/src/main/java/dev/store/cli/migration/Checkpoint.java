@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.Txn;
 import dev.store.cli.command.Input;
+import dev.store.cli.command.Transactions;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import dev.store.cli.print.Text;

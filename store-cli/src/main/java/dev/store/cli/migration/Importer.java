@@ -12,6 +12,7 @@ import dev.store.api.v1.ImportsGrpc;
 import dev.store.api.v1.ListWritesRequest;
 import dev.store.api.v1.ListWritesResponse;
 import dev.store.cli.call.BlockingClient;
+import dev.store.cli.command.Transactions;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import java.util.HashMap;

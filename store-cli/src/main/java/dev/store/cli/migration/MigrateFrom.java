@@ -7,6 +7,7 @@ import dev.store.cli.call.Endpoint;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Input;
+import dev.store.cli.command.Transactions;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,15 +3,11 @@ package dev.store.cli.snapshots;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.text.PrintableText;
-import dev.store.api.v1.Compare;
-import dev.store.api.v1.Delete;
 import dev.store.api.v1.KVGrpc;
-import dev.store.api.v1.KeySelector;
-import dev.store.api.v1.Put;
 import dev.store.api.v1.Txn;
-import dev.store.api.v1.TxnOp;
 import dev.store.api.v1.TxnRequest;
 import dev.store.cli.call.BlockingClient;
+import dev.store.cli.command.Transactions;
 import org.jspecify.annotations.Nullable;
 
 /** Writes keys in transactions that fail if one of their keys has changed since it was read. */
@@ -39,14 +35,7 @@ final class GuardedWrites {
         if (batch.getThenCount() == Limits.TXN_OPERATIONS / 2 || batchBytes + bytes > Limits.VALUE_BYTES) {
             flush();
         }
-        KeySelector only = KeySelector.newBuilder().setKey(key).build();
-        batch.addCompares(Compare.newBuilder().setKeys(only).setModRevision(modRevision))
-                .addThen(
-                        value == null
-                                ? TxnOp.newBuilder()
-                                        .setDelete(Delete.newBuilder().setKeys(only))
-                                : TxnOp.newBuilder()
-                                        .setPut(Put.newBuilder().setKey(key).setValue(value)));
+        batch.addCompares(Transactions.unchanged(key, modRevision)).addThen(Transactions.write(key, value));
         batchBytes += bytes;
     }
 

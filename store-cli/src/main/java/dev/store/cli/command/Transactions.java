@@ -1,4 +1,4 @@
-package dev.store.cli.migration;
+package dev.store.cli.command;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.Compare;
@@ -14,26 +14,25 @@ import dev.store.api.v1.TxnOp;
 import dev.store.api.v1.TxnRequest;
 import dev.store.api.v1.TxnResponse;
 import dev.store.cli.call.BlockingClient;
-import dev.store.cli.command.OperationIds;
 import org.jspecify.annotations.Nullable;
 
-/** Sends idempotent transactions to Store, one at a time and under one client id. */
-final class Transactions {
+/** Reads and writes many keys for a migration or a restore. The writes are idempotent, and share one client id, because the cluster keeps a session for each. */
+public final class Transactions {
     private final BlockingClient client;
     private final OperationId.Builder operation = OperationIds.next().toBuilder();
 
-    Transactions(BlockingClient client) {
+    public Transactions(BlockingClient client) {
         this.client = client;
     }
 
-    GetResponse get(String namespace, ByteString key) {
+    public GetResponse get(String namespace, ByteString key) {
         return client.unary(
                 KVGrpc.getGetMethod(),
                 GetRequest.newBuilder().setNamespace(namespace).setKey(key).build());
     }
 
     /** Returns the revision of the write, or 0 if a compare failed. */
-    long commit(String namespace, Txn.Builder txn) {
+    public long commit(String namespace, Txn.Builder txn) {
         TxnRequest request = TxnRequest.newBuilder()
                 .setNamespace(namespace)
                 .setOperation(nextOperation())
@@ -44,21 +43,21 @@ final class Transactions {
         return response.getResult().getSucceeded() ? response.getHeader().getRevision() : 0;
     }
 
-    OperationId nextOperation() {
+    public OperationId nextOperation() {
         OperationId id = operation.build();
         operation.setSequence(id.getSequence() + 1).setAcknowledgedBelow(id.getSequence() + 1);
         return id;
     }
 
     /** Requires that a key was last written at this revision, or that it does not exist if the revision is 0. */
-    static Compare.Builder unchanged(ByteString key, long revision) {
+    public static Compare.Builder unchanged(ByteString key, long revision) {
         Compare.Builder compare =
                 Compare.newBuilder().setKeys(KeySelector.newBuilder().setKey(key));
         return revision == 0 ? compare.setExists(false) : compare.setModRevision(revision);
     }
 
     /** A put, or a deletion if the value is null. */
-    static TxnOp.Builder write(ByteString key, @Nullable ByteString value) {
+    public static TxnOp.Builder write(ByteString key, @Nullable ByteString value) {
         return value == null
                 ? TxnOp.newBuilder()
                         .setDelete(Delete.newBuilder()
