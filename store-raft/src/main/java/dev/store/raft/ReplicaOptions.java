@@ -1,7 +1,6 @@
 package dev.store.raft;
 
 import dev.store.raft.keyspace.FeatureLevel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -97,11 +96,6 @@ public record ReplicaOptions(
     /** The data directory. */
     public Path dataDirectory() {
         return location.dataDirectory();
-    }
-
-    /** Derives the Raft group id from a cluster name. The same name gives the same id on all members. */
-    public static UUID groupIdOf(String clusterName) {
-        return UUID.nameUUIDFromBytes(("store.dev/cluster/" + clusterName).getBytes(StandardCharsets.UTF_8));
     }
 
     /**

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * reopens when needed.
  */
 final class Forwarder {
-    /** A member of an older version refuses every stream, so attempts are this far apart. */
+    /** A leader that refuses a stream is not asked again sooner. */
     private static final long REOPEN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Supplier<ForwardingStream> opener;

@@ -187,8 +187,4 @@ public final class AccountValidation {
     static List<String> ordered(java.util.Collection<String> roles) {
         return List.copyOf(new java.util.TreeSet<>(roles));
     }
-
-    static boolean isAnonymous(String user) {
-        return user.equals(AccessTable.ANONYMOUS);
-    }
 }

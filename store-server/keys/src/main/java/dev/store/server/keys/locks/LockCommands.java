@@ -8,7 +8,6 @@ import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.LockQueue;
 import dev.store.raft.keyspace.RecordKey;
-import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.LockOwnerRecord;
 import dev.store.raft.v1.LockWaiterRecord;
@@ -168,10 +167,5 @@ final class LockCommands {
         RecordCommand txn = RecordCommand.by(caller).then(LockOps.change(queue.key(lock.name(), token), changed));
         txn.requireLock(lock.name(), token);
         return txn.build();
-    }
-
-    /** The key prefix of all entries in the queue of a lock. */
-    static ByteString entriesPrefix(String name) {
-        return RecordKey.of(RecordKind.LOCK_WAITER, name);
     }
 }

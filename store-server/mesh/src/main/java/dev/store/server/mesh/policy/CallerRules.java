@@ -122,11 +122,6 @@ public final class CallerRules {
                 .toList();
     }
 
-    /** Whether anybody may make a call because of the policy's health paths. */
-    public static boolean isHealthCheck(TrafficPolicy policy, String method, String pathAndQuery) {
-        return health(policy).stream().anyMatch(rule -> rule.allowsCall(method, normalize(policy, pathAndQuery)));
-    }
-
     private static String normalize(TrafficPolicy policy, String pathAndQuery) {
         return RequestPaths.normalize(pathAndQuery.split("\\?", 2)[0], policy.getKeepDoubleSlashes());
     }
