@@ -71,8 +71,8 @@ class AdapterSwitchesIT {
             assertThat(Files.readAllLines(classes))
                     .anyMatch(line -> line.contains(".ConsulAdapter "))
                     .filteredOn(line -> ADAPTER_CLASS.matcher(line).find())
-                    .as("the classes of adapters, except for those that declare their switches, paths and settings")
-                    .allMatch(line -> line.matches(".*(Adapter|Settings)[ $].*"));
+                    .as("the classes of adapters, except for their switches, settings and refusals")
+                    .allMatch(line -> line.matches(".*(Adapter|Settings|DisabledXds)[ $].*"));
 
             Files.writeString(config, defaults);
             assertThat(restart("on.log")).content().contains(" dev.store.server.consul.kv.");
