@@ -127,10 +127,13 @@ class DiscoveryFailoverTest {
     @Test
     void massFailureRemovesNoInstanceWhileTheServiceIsProtected() {
         // Long enough to register the last instance before the first one expires.
-        long timeToLiveMs = 3_000;
+        long timeToLiveMs = 6_000;
         for (int i = 0; i < 4; i++) {
             register(cluster.node(0), ephemeral("s", "h", "" + i, timeToLiveMs).setDeregisterAfterMs(1_000));
         }
+        // One heartbeat makes them expire together. An instance that fails a second before the others is rightly
+        // removed.
+        beat(cluster.node(0), ref("s", "h", "0"), ref("s", "h", "1"), ref("s", "h", "2"), ref("s", "h", "3"));
         register(cluster.node(0), ephemeral("control", "h", "1", timeToLiveMs).setDeregisterAfterMs(1_500));
         register(cluster.node(0), persistent("control", "h", "2"));
 
