@@ -67,7 +67,7 @@ def stage_of(test: JavaTest) -> str:
 
 def modules_of(project: Path) -> Iterator[Path]:
     """The directories of the modules that a project lists, and of theirs."""
-    for name in re.findall(r"<module>(.*)</module>", (project / "pom.xml").read_text(encoding="utf-8")):
+    for name in re.findall(r"<module>(.*?)</module>", (project / "pom.xml").read_text(encoding="utf-8")):
         if (project / name / "pom.xml").exists():
             yield project / name
             yield from modules_of(project / name)
