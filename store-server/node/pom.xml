@@ -275,7 +275,6 @@
               <target>
                 <java sourcefile="${root}/store-dist/src/build/TrimJars.java" fork="true" failonerror="true">
                   <jvmarg value="-XX:TieredStopAtLevel=1"/>
-                  <arg value="${project.artifactId}"/>
                   <arg file="${dist}"/>
                 </java>
                 <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${dist}"/>
