@@ -49,8 +49,9 @@ public final class AtomicFiles {
                 }
             }
             Files.move(part, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } finally {
+        } catch (IOException e) {
             Files.deleteIfExists(part);
+            throw e;
         }
     }
 }
