@@ -126,12 +126,24 @@ class RollingUpgradeIT {
         awaitLevel(previousLevel);
         assertThat(old.terminate(Await.TIMEOUT)).isZero();
 
+        long missedFrom = upgraded.stream()
+                        .mapToLong(node -> node.client().status().getLog().getLastIndex())
+                        .max()
+                        .orElseThrow()
+                + 1;
+
         // Only whole segments are purged, and each term starts a new one.
         for (Node leader : List.of(upgraded.get(0), upgraded.get(1), upgraded.get(0))) {
             lead(leader, upgraded);
             store("put missed " + leader.name() + " --endpoints " + leader.clientEndpoint());
         }
-        upgraded.forEach(node -> awaitSnapshot(node, upgraded));
+        // A leader keeps the log for a follower until that has been silent for a while, and then purges it with the
+        // next snapshot.
+        await(upgraded, "the purge of the missed entries", () -> {
+            store("put filler x --endpoints " + upgraded.get(0).clientEndpoint());
+            return upgraded.stream()
+                    .allMatch(node -> node.client().status().getLog().getFirstIndex() > missedFrom);
+        });
         old.start();
         awaitReady();
 
