@@ -22,7 +22,7 @@ record RatisBackupSource(ReplicaCore core) implements BackupSource {
 
     @Override
     public FoundingId founding() {
-        return core.raft.recipientCheck().founding().id();
+        return core.raft.admission().founding().id();
     }
 
     @Override

@@ -85,7 +85,7 @@ final class Supervisor {
      * moment after carrying it out.
      */
     private @Nullable String closed(boolean removed) {
-        FounderGuard guard = core.raft.recipientCheck().founderGuard();
+        FounderGuard guard = core.raft.admission().founderGuard();
         if (guard.isClosed() && core.machine.isDismissed()) {
             // The leader knows this node's predecessor under another id. EmptyStart restarts the node as a replacement.
             guard.noteClusterExists();

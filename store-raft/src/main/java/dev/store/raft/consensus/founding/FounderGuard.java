@@ -111,26 +111,51 @@ public final class FounderGuard {
         if (sender.isForming() && !mayFound) {
             return false;
         }
-        if (message instanceof RequestVoteRequestProto vote
-                && (hasEmptyLog(vote) || (sender.isForming() && !isFromFirstElection(vote)))) {
-            if (!vote.getPreVote() && emptyCandidates.size() < MAX_CANDIDATES) {
-                emptyCandidates.put(header.getRequestorId(), vote.getCandidateTerm());
+        return switch (evidence(header, sender, message)) {
+            case FIRST_ELECTION -> {
+                if (message instanceof RequestVoteRequestProto vote
+                        && !vote.getPreVote()
+                        && emptyCandidates.size() < MAX_CANDIDATES) {
+                    emptyCandidates.put(header.getRequestorId(), vote.getCandidateTerm());
+                }
+                yield !clusterExists;
             }
-            return !clusterExists;
-        }
-        if ((message instanceof AppendEntriesRequestProto append
-                        && emptyCandidates.getOrDefault(header.getRequestorId(), -1L) == append.getLeaderTerm())
-                || (message instanceof RequestVoteRequestProto vote && isFromFirstElection(vote))) {
-            closed = false;
-            return true;
-        }
-        if (sender.isForming()) {
-            // This leader has committed nothing, and may have been elected with a vote from before a restart of this
-            // node.
-            closed = clusterExists;
-            return !closed;
-        }
-        clusterExists = true;
-        return false;
+            case FIRST_WINNER -> {
+                closed = false;
+                yield true;
+            }
+            case FORMING_CLUSTER -> {
+                closed = clusterExists;
+                yield !closed;
+            }
+            case EXISTING_CLUSTER -> {
+                clusterExists = true;
+                yield false;
+            }
+        };
+    }
+
+    /** What a message shows about the cluster. */
+    private enum Evidence {
+        /** A candidate that has never seen a commit asks for a vote. */
+        FIRST_ELECTION,
+        /** The sender has won an election in which it asked this process with an empty log. */
+        FIRST_WINNER,
+        /** The sender has committed nothing, and may have been elected with a vote from before a restart of this node. */
+        FORMING_CLUSTER,
+        /** The sender may hold entries that an earlier data directory of this node has acknowledged. */
+        EXISTING_CLUSTER
+    }
+
+    private Evidence evidence(RaftRpcRequestProto header, FoundingId sender, Object message) {
+        return switch (message) {
+            case RequestVoteRequestProto vote when hasEmptyLog(vote) -> Evidence.FIRST_ELECTION;
+            case RequestVoteRequestProto vote when isFromFirstElection(vote) -> Evidence.FIRST_WINNER;
+            case RequestVoteRequestProto _ when sender.isForming() -> Evidence.FIRST_ELECTION;
+            case AppendEntriesRequestProto append
+            when emptyCandidates.getOrDefault(header.getRequestorId(), -1L) == append.getLeaderTerm() ->
+                Evidence.FIRST_WINNER;
+            default -> sender.isForming() ? Evidence.FORMING_CLUSTER : Evidence.EXISTING_CLUSTER;
+        };
     }
 }

@@ -20,7 +20,7 @@ public final class FounderResponse {
     public static FollowerStatus of(VoterStatus voters, RaftPort raft, Appenders appenders) {
         return voters.ownFollowerStatus()
                 .withMayStartEmpty(mayStartEmpty(raft.division(), appenders))
-                .withFounding(raft.recipientCheck().founding().id());
+                .withFounding(raft.admission().founding().id());
     }
 
     /** The founding members that may, from this member's point of view, start with an empty data directory. */

@@ -246,7 +246,7 @@ public final class Membership {
     }
 
     private FoundingId foundingId(ClusterConfiguration now) {
-        return raft.recipientCheck().founding().idAfter(now.all());
+        return raft.admission().founding().idAfter(now.all());
     }
 
     /**

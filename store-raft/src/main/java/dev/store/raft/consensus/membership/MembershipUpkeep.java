@@ -56,7 +56,7 @@ public final class MembershipUpkeep {
      */
     public void beforeStart() {
         relocation.requireNoDuplicate();
-        emptyStart.guard(raft.recipientCheck().founderGuard());
+        emptyStart.guard(raft.admission().founderGuard());
     }
 
     /** Starts the periodic tasks, after Ratis has started and read the configuration. */
@@ -75,7 +75,7 @@ public final class MembershipUpkeep {
     private void decide() {
         try {
             emptyStart.poll(
-                    raft.recipientCheck().founderGuard(),
+                    raft.admission().founderGuard(),
                     () -> raft.division().getInfo().isAlive()
                             && raft.division().getRaftLog().getNextIndex() > 0);
         } catch (RuntimeException e) {
@@ -87,7 +87,7 @@ public final class MembershipUpkeep {
     /** Adds to a status why there is no leader, and which members are being replaced. */
     public StatusResponse explain(StatusResponse status) {
         StatusResponse.Builder explained = missing.explain(status).toBuilder();
-        explained.addAllProblems(raft.recipientCheck().problems()).addAllProblems(emptyStart.problems());
+        explained.addAllProblems(raft.admission().problems()).addAllProblems(emptyStart.problems());
         for (String name : replacer.names()) {
             explained.addMembersBeingReplaced(name);
             explained.addProblems("member \"" + name + "\" is being replaced and does not vote until it has caught up");

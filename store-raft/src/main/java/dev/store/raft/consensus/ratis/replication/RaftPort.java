@@ -11,7 +11,7 @@ import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.RaftIds;
 import dev.store.raft.consensus.founding.LostEntriesCheck;
 import dev.store.raft.consensus.founding.OwnFounding;
-import dev.store.raft.consensus.founding.RecipientCheck;
+import dev.store.raft.consensus.founding.RaftAdmission;
 import dev.store.raft.consensus.leadership.ElectionTimeouts;
 import dev.store.raft.consensus.proposal.PendingBatch;
 import dev.store.raft.consensus.proposal.Proposer;
@@ -73,7 +73,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     private final PeerRoutes routes;
     private final LinkDialer links;
     private final KnownEndpoints endpoints;
-    private final RecipientCheck recipientCheck;
+    private final RaftAdmission admission;
     /** Whether the division has a log. */
     private volatile boolean started;
 
@@ -97,16 +97,16 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
                         .map(member -> OwnFounding.with(proposal, peer(member)))
                         .toList();
         this.appends = new PeerExecutor(new NamedThreads("peer-calls-" + self));
-        this.recipientCheck = new RecipientCheck(
+        this.admission = new RaftAdmission(
                 self, groupId, this::mayHaveLostEntries, founding, new LostEntriesCheck(self, this::lastIndex));
         PeerCalls.handleResponsesInline();
         MemberTls tls = others.tls();
-        PeerCalls calls = new PeerCalls(recipientCheck, appends, tls == null ? null : new PeerEncryption(tls));
+        PeerCalls calls = new PeerCalls(admission, appends, tls == null ? null : new PeerEncryption(tls));
         this.elections = new ElectionTimeouts(options.timings());
         this.links = new LinkDialer(
                 self.toString(),
                 calls.clientSslContext(),
-                recipientCheck.stamps(),
+                admission.stamps(),
                 peer -> endpoints.of(peer).raft());
         Parameters parameters = AppenderGrpcFactory.parameters(appenders, calls, links);
         this.server = RaftServer.newBuilder()
@@ -123,7 +123,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
         calls.serveLinks(guarded);
         this.division = server.getDivision(groupId);
         founding.follow(division);
-        recipientCheck.stamps().install(server.getServerRpc());
+        admission.stamps().install(server.getServerRpc());
         this.routes = new PeerRoutes(server.getServerRpc());
         if (tls != null) {
             tls.whenRevoked(routes::renew);
@@ -159,7 +159,7 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
     public void start() throws IOException {
         server.start();
         started = true;
-        recipientCheck.founding().started();
+        admission.founding().started();
         stopPauseMonitor();
         elections.started(server.getProperties());
     }
@@ -201,9 +201,9 @@ public final class RaftPort implements Proposer.Submitter, AutoCloseable {
                 .toList();
     }
 
-    /** The check that incoming Raft requests are addressed to this member. */
-    public RecipientCheck recipientCheck() {
-        return recipientCheck;
+    /** The check of incoming Raft requests. */
+    public RaftAdmission admission() {
+        return admission;
     }
 
     /** The current addresses of the members. */

@@ -2,7 +2,7 @@ package dev.store.raft.consensus.ratis.transport;
 
 import dev.store.raft.NamedThreads;
 import dev.store.raft.consensus.founding.FoundingStamps;
-import dev.store.raft.consensus.founding.RecipientCheck;
+import dev.store.raft.consensus.founding.RaftAdmission;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
@@ -35,7 +35,7 @@ public final class PeerCalls implements GrpcServices.Customizer {
     private static final String APPEND =
             RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName();
 
-    private final RecipientCheck self;
+    private final RaftAdmission self;
     private final PeerExecutor appends;
     private final @Nullable PeerEncryption encryption;
     private volatile @Nullable RaftServerAsynchronousProtocol server;
@@ -43,7 +43,7 @@ public final class PeerCalls implements GrpcServices.Customizer {
     /**
      * @param encryption null without TLS
      */
-    public PeerCalls(RecipientCheck self, PeerExecutor appends, @Nullable PeerEncryption encryption) {
+    public PeerCalls(RaftAdmission self, PeerExecutor appends, @Nullable PeerEncryption encryption) {
         this.self = self;
         this.appends = appends;
         this.encryption = encryption;

@@ -22,14 +22,10 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Refuses Raft requests that are addressed to another member. An address may have passed to a node with another data
- * directory. An old disk that is started in place of its successor must neither vote nor acknowledge entries for that
- * successor. Ratis 3.3.1 checks only the group id.
- *
- * <p>It also refuses the requests of another history, and refuses to vote while this member has an empty data directory
- * and so cannot know what it has lost.
+ * Decides whether a Raft request of another member reaches Ratis, which in 3.3.1 checks only the group id. {@link #rules} lists every reason
+ * for a refusal.
  */
-public final class RecipientCheck implements ServerInterceptor {
+public final class RaftAdmission implements ServerInterceptor {
     /** Whether this member has an empty log, and other members may hold entries that it has lost. */
     private final BooleanSupplier mayHaveLostEntries;
 
@@ -41,7 +37,28 @@ public final class RecipientCheck implements ServerInterceptor {
     private final FoundingStamps stamps;
     private final LostEntriesCheck lostEntries;
 
-    public RecipientCheck(
+    /** A request, with the founding id of its sender. */
+    private record Request(RaftRpcRequestProto header, FoundingId sender, Object message) {
+        boolean isFromLeader() {
+            return message instanceof AppendEntriesRequestProto || message instanceof InstallSnapshotRequestProto;
+        }
+    }
+
+    private interface Rule {
+        @Nullable
+        String refusal(Request request);
+    }
+
+    /** The first rule that refuses a request decides. A rule may learn from a request only if the rules above it have admitted that. */
+    private final List<Rule> rules = List.of(
+            this::ofAnotherCluster,
+            this::ofAnotherHistory,
+            this::forAnotherMember,
+            this::duringFounding,
+            this::voteWithoutLostEntries,
+            this::voteWithoutLog);
+
+    public RaftAdmission(
             RaftPeerId self,
             RaftGroupId group,
             BooleanSupplier mayHaveLostEntries,
@@ -105,57 +122,72 @@ public final class RecipientCheck implements ServerInterceptor {
     /** Returns why a message must be refused; null if it may be handled. */
     @Nullable
     public String refusal(Object message) {
-        RaftRpcRequestProto request = request(message);
-        if (request == null) {
+        RaftRpcRequestProto header = header(message);
+        if (header == null) {
             return null;
         }
-        if (!request.getRaftGroupId().getId().equals(group)) {
-            // Another cluster that still knows this address says nothing about this one.
-            return "member " + self + " belongs to another cluster";
+        Request request = new Request(header, stamps.read(header), message);
+        for (Rule rule : rules) {
+            String refusal = rule.refusal(request);
+            if (refusal != null) {
+                return refusal;
+            }
         }
-        FoundingId sender = stamps.read(request);
-        boolean fromLeader =
-                message instanceof AppendEntriesRequestProto || message instanceof InstallSnapshotRequestProto;
-        if (message instanceof AppendEntriesRequestProto append
-                && founding.awaitsRestoredLeader()
-                && lostEntries.isShownBy(append)) {
-            founding.wasMemberOf(sender);
+        if (request.isFromLeader()) {
+            founding.followLeader(request.sender);
         }
-        String foreign = founding.raftRefusal(request, sender, fromLeader);
-        if (foreign != null) {
-            return "member " + self + " " + foreign;
-        }
-        String refusal = refusalWithinHistory(request, sender, message);
-        if (refusal == null && fromLeader) {
-            founding.followLeader(sender);
-        }
-        if (refusal == null && message instanceof AppendEntriesRequestProto append) {
+        if (message instanceof AppendEntriesRequestProto append) {
             lostEntries.inspect(append);
         }
-        return refusal;
+        return null;
     }
 
-    private @Nullable String refusalWithinHistory(RaftRpcRequestProto request, FoundingId sender, Object message) {
-        if (!request.getReplyId().equals(id)) {
+    /** Another cluster that still knows this address says nothing about this one. */
+    private @Nullable String ofAnotherCluster(Request request) {
+        return request.header.getRaftGroupId().getId().equals(group)
+                ? null
+                : "member " + self + " belongs to another cluster";
+    }
 
-            return "this is member " + self + " (expected: "
-                    + request.getReplyId().toStringUtf8() + ")";
+    /** The cluster was founded twice, or this member was restored and the sender was not. */
+    private @Nullable String ofAnotherHistory(Request request) {
+        if (request.message instanceof AppendEntriesRequestProto append
+                && founding.awaitsRestoredLeader()
+                && lostEntries.isShownBy(append)) {
+            founding.wasMemberOf(request.sender);
         }
+        String foreign = founding.raftRefusal(request.header, request.sender, request.isFromLeader());
+        return foreign == null ? null : "member " + self + " " + foreign;
+    }
 
-        String undecided = founderGuard.refusal(request, sender, message);
-        if (undecided != null) {
-            return undecided;
-        }
-        if (message instanceof RequestVoteRequestProto vote && lostEntries.lacksLostEntries(vote)) {
-            return "member " + self + " has lost committed entries that the candidate lacks too";
-        }
-        // Two members with empty logs may found a cluster. But a candidate with a log must get its votes from members
-        // that still have theirs. Ratis 3.3.1 would count this vote while the candidate knows no commit index, as after
-        // each start (LeaderElection.waitForResults). The exception is the log of a cluster that is still forming.
-        return message instanceof RequestVoteRequestProto vote
+    /** An address may have passed to another data directory. An old disk must neither vote nor acknowledge entries for its successor. */
+    private @Nullable String forAnotherMember(Request request) {
+        ByteString recipient = request.header.getReplyId();
+        return recipient.equals(id) ? null : "this is member " + self + " (expected: " + recipient.toStringUtf8() + ")";
+    }
+
+    /** This node does not know yet whether it founds a cluster or has lost its disk. */
+    private @Nullable String duringFounding(Request request) {
+        return founderGuard.refusal(request.header, request.sender, request.message);
+    }
+
+    /** This member runs on an older copy of its disk, so its log no longer shows what a candidate must have. */
+    private @Nullable String voteWithoutLostEntries(Request request) {
+        return request.message instanceof RequestVoteRequestProto vote && lostEntries.lacksLostEntries(vote)
+                ? "member " + self + " has lost committed entries that the candidate lacks too"
+                : null;
+    }
+
+    /**
+     * Two members with empty logs may found a cluster. But a candidate with a log must get its votes from members that still have theirs. Ratis 3.3.1
+     * would count this vote while the candidate knows no commit index, as after each start (LeaderElection.waitForResults). The exception is the log of
+     * a cluster that is still forming.
+     */
+    private @Nullable String voteWithoutLog(Request request) {
+        return request.message instanceof RequestVoteRequestProto vote
                         && vote.getCandidateLastEntry().getTerm() > 0
                         && mayHaveLostEntries.getAsBoolean()
-                        && !sender.isForming()
+                        && !request.sender.isForming()
                         && !founderGuard.isFromFirstElection(vote)
                 ? "member " + self
                         + " has an empty data directory, and does not vote until a leader has sent it the log"
@@ -163,7 +195,7 @@ public final class RecipientCheck implements ServerInterceptor {
     }
 
     /** The header that all requests between members have; null for a client's request. */
-    private static @Nullable RaftRpcRequestProto request(Object message) {
+    private static @Nullable RaftRpcRequestProto header(Object message) {
         return switch (message) {
             case AppendEntriesRequestProto append -> append.getServerRequest();
             case RequestVoteRequestProto vote -> vote.getServerRequest();

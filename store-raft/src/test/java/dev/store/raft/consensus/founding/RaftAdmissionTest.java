@@ -16,12 +16,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests which vote requests reach a node that has an empty data directory and may be a founding member. */
-class RecipientCheckTest {
+class RaftAdmissionTest {
     private static final UUID GROUP = new UUID(1, 2);
 
     private static final RaftPeerId SELF = RaftPeerId.valueOf("n2");
 
-    private final RecipientCheck check = new RecipientCheck(
+    private final RaftAdmission check = new RaftAdmission(
             SELF,
             RaftGroupId.valueOf(GROUP),
             () -> true,
