@@ -115,7 +115,7 @@
     <root>${maven.multiModuleProjectDirectory}</root>
     <!-- The default tier of tests. The profiles full, long and only-full select others; see CONTRIBUTING.md. -->
     <test.tags/>
-    <test.tags.excluded>full,long</test.tags.excluded>
+    <test.tags.excluded>slow,full,long</test.tags.excluded>
     <test.process.included>**/SmokeIT.java</test.process.included>
     <test.process.excluded>none</test.process.excluded>
     <!-- Failsafe has a switch of its own. -DskipTests skips the process tests too. -->
@@ -852,7 +852,20 @@
       </properties>
     </profile>
 
-    <!-- -Pfull: also the other process tests, and the tests that need other programs. -->
+    <!-- -Dtest=PATTERN: also the slow tests that match. -->
+    <profile>
+      <id>selected-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.tags.excluded>full,long</test.tags.excluded>
+      </properties>
+    </profile>
+
+    <!-- -Pfull: also the slow tests, the other process tests, and the tests that need other programs. -->
     <profile>
       <id>full</id>
       <properties>

@@ -11,7 +11,7 @@ from xml.etree import ElementTree
 
 from java_tests import JavaTest, java_tests
 
-TAGS = {"essential", "full", "long"}
+TAGS = {"slow", "essential", "full", "long"}
 LONG_STAGES = {"long", "long-compat"}
 # The packages whose process tests have stages of their own, with their modules.
 PROCESS_STAGES = {
@@ -62,7 +62,9 @@ def stage_of(test: JavaTest) -> str:
         return "essential"
     if test.file.stem.endswith("IT") and test.file.stem != "SmokeIT":
         return next((stage for path, stage in PROCESS_STAGES.items() if test.file.is_relative_to(path)), "integration")
-    return "integration" if "full" in test.tags else "verify"
+    if "full" in test.tags:
+        return "integration"
+    return "slow" if "slow" in test.tags else "verify"
 
 
 def modules_of(project: Path) -> Iterator[Path]:
@@ -92,7 +94,7 @@ def check_java(files: list[Path], reports: Reports, has_run: Callable[[str], boo
             continue
         where, stage = f"{test.file}: {test.method}", stage_of(test)
         if test.tags - TAGS:
-            yield f"{where} has the tags {sorted(test.tags)} (expected: essential, full, long or none)"
+            yield f"{where} has the tags {sorted(test.tags)} (expected: slow, essential, full, long or none)"
         elif has_run(stage):
             if (test.class_name, test.method) not in reports.passed:
                 yield f"{where} did not run (expected: a class *Test or *IT that the stage {stage} selects)"

@@ -111,7 +111,7 @@ class ReportTest(Checkout):
 
     def test_each_forgotten_test_is_named(self):
         forgotten = {
-            "m/src/test/java/TagTest.java": 'class TagTest { @Test @Tag("long") @Tag("slow") void a() {} }',
+            "m/src/test/java/TagTest.java": 'class TagTest { @Test @Tag("long") @Tag("heavy") void a() {} }',
             "m/src/test/java/Tests.java": "class Tests { @org.junit.jupiter.api.Test void a() {} }",
             "m/src/test/java/Soak.java": '@Tag("long") class Soak { @Test void a() {} }',
             "m/src/test/java/NoFailsafeIT.java": '@Tag("long") class NoFailsafeIT { @Test void a() {} }',
@@ -145,6 +145,12 @@ class ReportTest(Checkout):
         self.write(name, '@Tag("essential") class AnIT { @Test void a() {} }')
         self.assertIn(name, self.shell(self.CHECK + " --without e2e", 1))
 
+    def test_a_slow_test_must_run_with_every_group(self):
+        name = "tests/e2e/src/test/java/dev/store/e2e/SlowTest.java"
+        self.write(name, '@Tag("slow") class SlowTest { @Test void a() {} }')
+        self.shell(self.CHECK + " --without slow")
+        self.assertIn(name, self.shell(self.CHECK + " --without integration e2e", 1))
+
 
 class RunTest(Checkout):
     """Tests which stages .ci/run selects, with quick ones in place of the real ones."""
@@ -170,7 +176,7 @@ class RunTest(Checkout):
             selections.add(frozenset(stages))
             if len(selections) == 3:
                 break
-        self.assertEqual(frozenset.intersection(*selections), {"verify", "lint", "essential", "report"})
+        self.assertEqual(frozenset.intersection(*selections), {"verify", "lint", "slow", "essential", "report"})
         self.assertEqual(frozenset.union(*selections), set(self.shell(".ci/run --list").split()))
 
     def test_all_runs_and_times_every_stage(self):

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -49,6 +50,7 @@ import org.springframework.context.annotation.Configuration;
 /** Tests the properties that an application gets from {@code store:} imports. */
 @Timeout(120)
 @StoreTest
+@Tag("slow")
 class ConfigImportTest {
     private final List<ConfigurableApplicationContext> started = new ArrayList<>();
     private final Semaphore refreshes = new Semaphore(0);

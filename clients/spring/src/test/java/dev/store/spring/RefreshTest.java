@@ -29,6 +29,7 @@ import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -50,6 +51,7 @@ import org.springframework.util.StringUtils;
 /** Tests that a running application equals one that has just started, or else rejects a version as a whole. */
 @Timeout(300)
 @StoreTest
+@Tag("slow")
 class RefreshTest {
     private static final String MAIN = "spring/shop.yml";
     private static final String SECRET = "vault/shop.yml";

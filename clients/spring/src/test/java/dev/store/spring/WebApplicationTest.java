@@ -27,6 +27,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,7 @@ import org.springframework.web.client.RestClient;
 /** Tests web applications with the actuator that call each other, through restarts and an outage of Store. */
 @Timeout(300)
 @StoreTest(dedicated = true)
+@Tag("slow")
 class WebApplicationTest {
     private final List<ConfigurableApplicationContext> started = new ArrayList<>();
     private TestNamespace namespace;

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests that leases are renewed on time, in batches and across failures, and that their loss is reported. */
 @Timeout(60)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class KeepAliveTest {
     private final FakeLeaseService.State state = new FakeLeaseService.State();
     private final FakeLeaseService first = new FakeLeaseService(state);

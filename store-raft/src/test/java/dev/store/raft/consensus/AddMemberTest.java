@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.leader.LogAppender;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests adding a learner and promoting it, also when it is slow, dead or unreachable. */
 @Timeout(90)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class AddMemberTest {
     @TempDir
     Path directory;

@@ -15,12 +15,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests replacing a member whose disk is lost, also when the replacement is interrupted. */
 @Timeout(120)
+@Tag("slow")
 class ReplacementTest {
     @TempDir
     Path directory;

@@ -11,11 +11,13 @@ import dev.store.raft.ReplicaHealth;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the health check on real replicas. */
 @Order(1) // Its long waits would otherwise come last.
+@Tag("slow")
 class UnfitLeaderTest {
 
     @Test

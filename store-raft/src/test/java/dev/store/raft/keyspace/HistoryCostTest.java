@@ -10,9 +10,11 @@ import dev.store.raft.storage.MemoryStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a read of the history skips the changes of other keys, and misses none of its own. */
+@Tag("slow")
 class HistoryCostTest {
     private final TestKeyspace test = new TestKeyspace(new MemoryStore());
     private int rowsRead;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * (and runs only that one if no number is given).
  */
 @Order(1) // The longest computation runs while the cluster tests wait.
+@Tag("slow")
 class SimulationTest {
     private static final long FIRST_SEED = Long.getLong("store.seed", 1);
     private static final int DEFAULT_SEEDS = 300;

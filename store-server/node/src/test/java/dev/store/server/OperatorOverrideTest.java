@@ -25,6 +25,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that an operator's drain and weight outlast the registrations of every protocol, on any member. */
 @Timeout(120)
+@Tag("slow")
 class OperatorOverrideTest {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.of(3);

@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that subscribers on a partitioned member move to another member and miss no change. */
 @Timeout(120)
+@Tag("slow")
 class PartitionedMemberTest {
     @TempDir
     Path directory;

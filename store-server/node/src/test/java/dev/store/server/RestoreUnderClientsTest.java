@@ -37,12 +37,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a client that keeps running while the cluster is restored to an older state at the same addresses. */
 @Timeout(180)
+@Tag("slow")
 class RestoreUnderClientsTest {
     private static final Duration LONG = Duration.ofSeconds(30);
 

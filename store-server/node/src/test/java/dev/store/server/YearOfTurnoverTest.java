@@ -39,12 +39,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a year in which no name repeats, with the default retention, and requires that the node's own jobs leave nothing of it. */
 @Timeout(300)
+@Tag("slow")
 class YearOfTurnoverTest {
     private static final int WEEKS = 53;
 

@@ -42,6 +42,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -50,6 +51,7 @@ import org.junit.jupiter.api.Test;
  * must hold the same bytes.
  */
 @Order(2) // This computation runs while the cluster tests wait.
+@Tag("slow")
 class KeyspaceModelTest {
     private static final int STEPS = 120;
     private static final long[] LEASES = {1, 2, 3};

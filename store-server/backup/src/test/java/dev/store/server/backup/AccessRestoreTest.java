@@ -43,10 +43,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Restores revision 2 of a backup in which access control changes later, without a cluster. */
+@Tag("slow")
 class AccessRestoreTest {
 
     private static final Caller JOB = Caller.job("test");

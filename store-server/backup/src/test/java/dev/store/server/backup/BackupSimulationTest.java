@@ -22,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Injects random faults into a backup. After the leader's next check, all that is listed must restore to the recorded state. */
 @Timeout(3_600)
+@Tag("slow")
 class BackupSimulationTest {
 
     @TempDir

@@ -23,10 +23,12 @@ import dev.store.server.testing.TestCluster.Node;
 import java.util.List;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests canary releases that abort by themselves, with subscribers on different members. */
+@Tag("slow")
 class AutoAbortTest {
     private static final String ENTRY = "g/a";
 

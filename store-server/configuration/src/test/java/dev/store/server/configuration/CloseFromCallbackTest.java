@@ -9,10 +9,12 @@ import dev.store.server.testing.OneNode;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Tests that any callback of the Java client may close the client. */
+@Tag("slow")
 class CloseFromCallbackTest extends OneNode {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

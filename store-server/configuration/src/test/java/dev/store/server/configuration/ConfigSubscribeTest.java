@@ -37,6 +37,7 @@ import dev.store.server.testing.TestCluster.Node;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -44,6 +45,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests configuration subscriptions and rollout status on a cluster. */
 @Timeout(120)
 @Order(2) // Its long waits would otherwise come last.
+@Tag("slow")
 class ConfigSubscribeTest {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
  * Tests subscribers that fall behind. Their queues are in the client and in the node that serves it, so one node is
  * enough.
  */
+@Tag("slow")
 class LaggingSubscriberTest extends OneConfigNode {
     /**
      * Makes more than a thousand publications sequentially, because concurrent ones to the same entry would conflict.

@@ -50,10 +50,12 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests subscriptions that resolve placeholders, on two members that enforce access control. */
+@Tag("slow")
 class ResolvedSubscriptionsTest {
     private static final String WITHHELD = "rejected; the reason is withheld";
 

@@ -13,12 +13,14 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests how a client moves between a real voter and a real learner. It is in the client's package to run the checks without a wait. */
 @Timeout(120)
+@Tag("slow")
 class RebalancerTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

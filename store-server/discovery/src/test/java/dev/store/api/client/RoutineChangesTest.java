@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Timeout(120)
 @Order(1) // Its long waits would otherwise come last.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class RoutineChangesTest {
     private static final Duration TTL = Duration.ofSeconds(10);
     private static final Duration TIMEOUT = Duration.ofSeconds(15);

@@ -13,6 +13,7 @@ import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * instance whose calls fail.
  */
 @Timeout(60)
+@Tag("slow")
 class BalancedCallTest {
     @TempDir
     Path directory;

@@ -18,9 +18,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests a service whose instances do not fit into one message. */
+@Tag("slow")
 class LargeServiceTest extends OneNode {
     private static final int INSTANCES = 1_200;
 

@@ -40,6 +40,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,6 +48,7 @@ import tools.jackson.databind.JsonNode;
 
 /** Tests the audit log lines that a real node writes for its calls. */
 @Timeout(120)
+@Tag("slow")
 class AuditedCallsTest {
     /**
      * Read-only methods that need more than the writer role. Every other method that needs more is an administrative

@@ -22,9 +22,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each gRPC method allows exactly the callers that {@link PermissionMatrix} lists. */
+@Tag("slow")
 class GrpcPermissionMatrixTest extends OneNode {
     private static final int TIMEOUT_SECONDS = 30;
 

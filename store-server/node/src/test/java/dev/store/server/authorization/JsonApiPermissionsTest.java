@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that the JSON API has the authorization and the audit log of gRPC. */
 @Timeout(300)
+@Tag("slow")
 class JsonApiPermissionsTest extends OneNode {
     private final JsonApiClient api = new JsonApiClient(node());
 

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.xbill.DNS.Type;
  * member. They continue after each member has restarted, without registering again, and no member counts a denial.
  */
 @Timeout(300)
+@Tag("slow")
 class LeastPermissionTest {
     private static final AccessAction READ = AccessAction.ACCESS_ACTION_READ;
     private static final AccessAction WRITE = AccessAction.ACCESS_ACTION_WRITE;

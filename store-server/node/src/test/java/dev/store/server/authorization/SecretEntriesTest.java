@@ -58,6 +58,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.Options;
@@ -67,6 +68,7 @@ import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
 
 /** Tests that the content of a secret entry reaches permitted callers, and nothing and nobody else. */
+@Tag("slow")
 class SecretEntriesTest {
     private static final String MARKER = "s3cr3t-marker";
     private static final String CONTENT = "password: " + MARKER + "\n";

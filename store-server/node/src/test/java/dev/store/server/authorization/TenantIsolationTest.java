@@ -26,6 +26,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.xbill.DNS.Type;
  * may change. The server itself lists the methods, so a new one is tested without an edit here.
  */
 @Timeout(300)
+@Tag("slow")
 class TenantIsolationTest {
     private static final String NARROW = "narrow";
     private static final long ROUNDING_MS = 10;

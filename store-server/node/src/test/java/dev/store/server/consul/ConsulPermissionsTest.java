@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each Consul route requires the same permissions as the calls behind it. */
+@Tag("slow")
 class ConsulPermissionsTest extends OneNode {
     @Test
     void eachRouteRequiresThePermissionsOfItsCalls() throws IOException {

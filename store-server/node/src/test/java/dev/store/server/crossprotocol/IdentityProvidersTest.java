@@ -47,6 +47,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,6 +57,7 @@ import org.junit.jupiter.api.io.TempDir;
  * mocks of four providers.
  */
 @Timeout(60)
+@Tag("slow")
 class IdentityProvidersTest {
     private static final String WEB = "spiffe://example.org/ns/shop/sa/web";
     private static final String DEVELOPER = "\"realm_access\": {\"roles\": [\"offline_access\", \"developer\"]}";

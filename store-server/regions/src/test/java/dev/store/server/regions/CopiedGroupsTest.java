@@ -34,9 +34,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the copies of another region's configuration. */
+@Tag("slow")
 class CopiedGroupsTest extends TwoRegions {
 
     private static final ByteString SCHEMA = ByteString.copyFromUtf8("{\"required\": [\"a\"]}");

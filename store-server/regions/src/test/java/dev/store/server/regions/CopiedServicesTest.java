@@ -27,9 +27,11 @@ import dev.store.server.testing.TestCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests the copies of another region's services. */
+@Tag("slow")
 class CopiedServicesTest extends TwoRegions {
 
     @Test

@@ -43,6 +43,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests links while a region restarts, loses its leader, is rebuilt, or renews its credentials. */
 @Order(1) // Its long waits would otherwise come last.
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class LinkFailuresTest {
 
     @TempDir

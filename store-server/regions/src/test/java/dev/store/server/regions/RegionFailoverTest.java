@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.xbill.DNS.ARecord;
 import org.xbill.DNS.DClass;
@@ -39,6 +40,7 @@ import org.xbill.DNS.SimpleResolver;
 import org.xbill.DNS.Type;
 
 /** Tests failover to another region and to a standby, as each kind of client sees it. */
+@Tag("slow")
 class RegionFailoverTest extends TwoRegions {
 
     private static final HttpClient HTTP = HttpClient.newHttpClient();

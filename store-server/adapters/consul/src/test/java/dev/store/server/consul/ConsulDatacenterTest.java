@@ -8,10 +8,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the setting that names the Consul datacenter. */
+@Tag("slow")
 class ConsulDatacenterTest {
     @Test
     void aNamedDatacenterIsShownAndOthersAreRefused(@TempDir Path directory) throws IOException {

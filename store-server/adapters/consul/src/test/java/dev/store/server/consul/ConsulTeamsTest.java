@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * whole job on every member, and cannot affect another team.
  */
 @Timeout(120)
+@Tag("slow")
 class ConsulTeamsTest {
     private static final AccessAction READ = AccessAction.ACCESS_ACTION_READ;
     private static final AccessAction WRITE = AccessAction.ACCESS_ACTION_WRITE;

@@ -16,9 +16,11 @@ import dev.store.api.v1.SetAccessModeRequest;
 import dev.store.server.testing.ConsulClient;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestCluster;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that Consul's HTTP API accepts Store's tokens and applies their roles. */
+@Tag("slow")
 class ConsulTokensTest extends OneNode {
     private static final String PASSWORD = "correct horse";
 

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ import org.xbill.DNS.Type;
 
 /** Tests DNS on a node whose background thread is blocked, as it is during a long compaction. */
 @Timeout(60)
+@Tag("slow")
 class DnsThreadTest {
     @Test
     void aQueryThatNeedsTheIndexGetsAResponse(@TempDir Path directory) throws IOException {

@@ -18,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Base64;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
@@ -26,6 +27,7 @@ import tools.jackson.databind.ObjectMapper;
 /** Tests that the client port serves HTTP/1 as well as gRPC, as etcd's does. */
 @Timeout(60)
 @SharesNode
+@Tag("slow")
 class ClientPortHttpTest extends OneEtcdNode {
     private static final ObjectMapper JSON = new ObjectMapper();
 

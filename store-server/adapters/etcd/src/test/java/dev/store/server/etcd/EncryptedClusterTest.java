@@ -56,6 +56,7 @@ import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests a cluster of three members that require TLS. */
 @Timeout(60)
+@Tag("slow")
 class EncryptedClusterTest {
     private static final List<String> MEMBERS = List.of("n1.member.store", "n2.member.store", "n3.member.store");
 

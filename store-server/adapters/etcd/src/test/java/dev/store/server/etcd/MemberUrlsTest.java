@@ -19,12 +19,14 @@ import java.nio.file.Path;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the scheme of member URLs with and without TLS. */
 @Timeout(120)
+@Tag("slow")
 class MemberUrlsTest {
     private static final List<String> HTTPS_MEMBER = List.of("https://n4@127.0.0.1:7431?client=127.0.0.1:7430");
 

@@ -39,12 +39,14 @@ import org.apache.zookeeper.CreateMode;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what clients see of an import into a node that is in use. */
 @Timeout(120)
+@Tag("slow")
 class ImportServiceTest {
     private static final long ZXID = 7L << 32;
 

@@ -53,12 +53,14 @@ import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests Store's access control, TLS, quotas and audit log on the ZooKeeper port. */
 @Timeout(120)
+@Tag("slow")
 class ZooKeeperAccessTest {
     private static final int LONG_MS = 40_000;
 

@@ -15,12 +15,14 @@ import org.apache.zookeeper.proto.ConnectResponse;
 import org.apache.zookeeper.proto.ExistsRequest;
 import org.apache.zookeeper.proto.SetWatches;
 import org.apache.zookeeper.proto.WatcherEvent;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests sessions and the tree across members and restarts. */
 @Timeout(120)
+@Tag("slow")
 class ZooKeeperClusterTest {
     private static final int LONG_MS = 40_000;
 

@@ -35,9 +35,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests {@code Config.Plan} and {@code Config.Apply}. Each test has its own namespace. */
+@Tag("slow")
 class PlanTest extends OneNode {
     private static final int MANY = Limits.CONFIG_STEP_CHANGES + 20;
 

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.server.testing.ReferringNode;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests references with much data. It has its own node, because the diagnostics of other tests would check all of it. */
+@Tag("slow")
 class ManyReferencesTest extends ReferringNode {
     @Test
     void theLengthOfASecretValueShowsOnlyToACallerWhoMayRevealIt() {

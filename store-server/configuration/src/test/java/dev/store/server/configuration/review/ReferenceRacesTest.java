@@ -26,10 +26,12 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a rule follows references. */
+@Tag("slow")
 class ReferenceRacesTest {
     private static ConfigPublishRequest overriding(String entry, String content) {
         return release(text(entry, content)).toBuilder()

@@ -27,12 +27,14 @@ import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests enabling access control on a cluster under load, as docs/operations/security.md describes it. */
 @Timeout(120)
+@Tag("slow")
 class EnableAccessControlTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -12,12 +12,14 @@ import dev.store.server.testing.TestCluster.Node;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests that a cluster started on copied data directories stays separate from the original. */
 @Timeout(120)
+@Tag("slow")
 class CopiedClusterTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("greeting");
 

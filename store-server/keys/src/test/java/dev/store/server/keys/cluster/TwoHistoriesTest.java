@@ -21,12 +21,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests a member that returns after the two others have lost their disks and founded a second cluster. */
 @Timeout(180)
+@Tag("slow")
 class TwoHistoriesTest {
     @TempDir
     Path directory;

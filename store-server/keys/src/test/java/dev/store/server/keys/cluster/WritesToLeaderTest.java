@@ -12,12 +12,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests which member the Java client sends its writes to. */
 @Timeout(120)
+@Tag("slow")
 class WritesToLeaderTest {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.of(3);

@@ -31,6 +31,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests the Java lock client against three real nodes. */
 @Timeout(120)
 @Order(1) // Its long waits would otherwise come last.
+@Tag("slow")
 class LockClientTest {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Tests locks while leaders change and members stop. */
 @Timeout(120)
 @Order(1) // Its long waits would otherwise come last.
+@Tag("slow")
 class LockLeaderChangeTest {
     private static final String LOCK = "lock";
 

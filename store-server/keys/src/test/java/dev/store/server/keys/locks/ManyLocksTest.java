@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests one client that holds many permits or locks. */
+@Tag("slow")
 class ManyLocksTest extends OneNode {
     private static final Duration TTL = Duration.ofMinutes(5);
     private static final int BATCH = 200;

@@ -44,12 +44,14 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the multiplexed stream, and the Java client's use of it, on a node that enforces access control. */
 @Timeout(120)
+@Tag("slow")
 class MultiplexedStreamTest {
     @TempDir
     static Path directory;

@@ -25,12 +25,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests the reduced policy that the Python and Go clients subscribe to, and the list of a service's subscribers. */
 @Timeout(120)
+@Tag("slow")
 class PolicySubscribersTest {
     @RegisterExtension
     static final SharedCluster CLUSTER = SharedCluster.withNamespacePerTest(3);

@@ -35,12 +35,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what the Java client's resources tell the application when they lose a permission or a credential, or reject a version. */
 @Timeout(120)
+@Tag("slow")
 class StaleResourcesTest {
     @TempDir
     static Path directory;

@@ -34,12 +34,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the team of {@code blog} cannot get around the protection of {@code ledger}, and that no protection is lost silently. */
+@Tag("slow")
 class TeamIsolationTest extends OneNode {
     private static final String BLOG = "store.traffic/blog";
     private static final String LEDGER = "store.traffic/ledger";

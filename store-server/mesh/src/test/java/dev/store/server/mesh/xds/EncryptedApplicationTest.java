@@ -40,6 +40,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
@@ -48,6 +49,7 @@ import tools.jackson.databind.ObjectMapper;
 
 /** Tests mutual TLS and authorization between grpc-java applications, as a traffic policy requires it. */
 @ResourceLock("xDS name resolver")
+@Tag("slow")
 class EncryptedApplicationTest extends OneNode {
 
     private final String service = "vault-" + UUID.randomUUID();

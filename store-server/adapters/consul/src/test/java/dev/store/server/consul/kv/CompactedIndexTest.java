@@ -8,11 +8,13 @@ import dev.store.server.testing.ConsulClient.Response;
 import dev.store.server.testing.OneNode;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests blocking queries whose index is older than the history. */
+@Tag("slow")
 class CompactedIndexTest extends OneNode {
     private static final Duration AT_ONCE = Duration.ofMinutes(1);
 

@@ -9,10 +9,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the reads of a member that no longer hears from the leader. */
+@Tag("slow")
 class CutOffMemberTest {
     @Test
     void onlyAStaleReadReturnsOldDataAndItReportsTheLostContact(@TempDir Path directory) throws IOException {

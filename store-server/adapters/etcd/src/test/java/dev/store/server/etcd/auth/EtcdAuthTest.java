@@ -52,9 +52,11 @@ import java.time.Duration;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests etcd's Auth service, including the error messages that etcd's clients compare. */
+@Tag("slow")
 class EtcdAuthTest extends OneEtcdNode {
     private static final String PASSWORD = "correct horse";
     private static final ByteString ZERO = ByteString.copyFrom(new byte[] {0});

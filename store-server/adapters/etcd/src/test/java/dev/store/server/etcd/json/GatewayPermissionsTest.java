@@ -20,9 +20,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests that each path of the JSON gateway requires the same permissions as the gRPC method behind it. */
+@Tag("slow")
 class GatewayPermissionsTest extends OneNode {
     private final PermissionMatrix table = new PermissionMatrix();
     private final RawHttp http = new RawHttp(node());

@@ -28,10 +28,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests values whose size is between Store's own limit and etcd's request limit, written through a follower. */
+@Tag("slow")
 class LargeValueTest {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.of(3);

@@ -24,6 +24,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * whose puts use {@code ignore_value}, and so rewrite many large stored values.
  */
 @Timeout(120)
+@Tag("slow")
 class LargeWriteTest {
     private static final int KEYS = Limits.WRITE_BYTES / 3 / Limits.VALUE_BYTES + 1;
 

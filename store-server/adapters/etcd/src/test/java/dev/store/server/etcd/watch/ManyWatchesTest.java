@@ -10,10 +10,12 @@ import dev.store.server.etcd.v3.WatchRequest;
 import dev.store.server.testing.SharesNode;
 import java.util.HashSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests thousands of watches on one stream, which is how etcd's Go client sends them. */
 @SharesNode
+@Tag("slow")
 class ManyWatchesTest extends OneEtcdNode {
     private static final int WATCHES = 5_000;
 
