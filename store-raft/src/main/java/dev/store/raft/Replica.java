@@ -142,14 +142,6 @@ public interface Replica extends AutoCloseable {
      */
     Keyspace.Newest newest(ByteString scopedKey);
 
-    /**
-     * Returns the latest record of a key after the {@link #fresh} barrier. The read runs on the thread that completes
-     * the barrier, so do not call this from an event loop.
-     */
-    default CompletableFuture<Keyspace.Newest> newest(ByteString scopedKey, ReadOptions options, Duration timeout) {
-        return fresh(options, timeout).thenApply(revision -> newest(scopedKey));
-    }
-
     /** Renews leases of a namespace. */
     CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds);
 
@@ -258,11 +250,6 @@ public interface Replica extends AutoCloseable {
      * @param timeout a shorter timeout, for a caller that has less than 3 s to shut down
      */
     void handOver(Duration timeout);
-
-    /** Transfers leadership before shutdown, with the full timeout of 3 s. */
-    default void handOver() {
-        handOver(Duration.ofSeconds(3));
-    }
 
     /** Transfers leadership if this member is the leader, stops participating in Raft, and closes the storage. */
     @Override

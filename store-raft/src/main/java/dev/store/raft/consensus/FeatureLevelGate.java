@@ -26,11 +26,17 @@ final class FeatureLevelGate {
     }
 
     boolean isOpen() {
-        if (!open && holder.with(Keyspace::featureLevel) >= FeatureLevel.MINIMUM) {
+        return open || holder.with(this::admits);
+    }
+
+    /** A new cluster's first write sets its level. A no-op would count as a write, and cost a late founder its id. */
+    boolean admits(Keyspace state) {
+        // Read first: the first entry may be applied meanwhile, and sets the level before the rest.
+        boolean empty = state.revision() == 0 && state.wallTimeMs() == 0;
+        if (state.featureLevel() >= FeatureLevel.MINIMUM) {
             open = true;
         }
-        // A new cluster's first write sets its level. A no-op would count as a write, and cost a late founder its id.
-        return open || holder.with(state -> state.revision() == 0 && state.wallTimeMs() == 0);
+        return open || empty;
     }
 
     /** Called periodically while the member keeps up with a leader. An idle cluster of 0.4.0 may not have written its level yet. */

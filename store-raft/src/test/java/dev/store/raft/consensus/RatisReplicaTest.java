@@ -3,7 +3,6 @@ package dev.store.raft.consensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadConsistency;
@@ -12,7 +11,6 @@ import dev.store.raft.MemberCalls;
 import dev.store.raft.ReplicaOptions;
 import dev.store.raft.ReplicaOptions.Timings;
 import dev.store.raft.keyspace.KeyspaceView;
-import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.Asker;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.MembershipChange;
@@ -76,6 +74,8 @@ class RatisReplicaTest {
     void manyConcurrentProposalsAreAllAppliedOnceAndInOrder() {
         try (Cluster cluster = Cluster.start(directory, 3)) {
             String leader = cluster.leader();
+            // Proposals that have to wait for the leader are retried in any order.
+            cluster.read(leader, "k0");
             List<CompletableFuture<CommandResult>> responses = new ArrayList<>();
 
             for (int i = 0; i < 2_000; i++) {
@@ -96,23 +96,6 @@ class RatisReplicaTest {
             assertThat(cluster.node(follower).dependencies().revisions)
                     .hasSize(2_000)
                     .isSorted();
-        }
-    }
-
-    @Test
-    void theMethodOverloadsOfF19ef70StillWork() {
-        try (Cluster cluster = Cluster.start(directory, 3)) {
-            String leader = cluster.leader();
-            cluster.put(leader, "k", "v");
-            ByteString key = ScopedKey.of("", ByteString.copyFromUtf8("k"));
-
-            assertThat(Cluster.get(cluster.replica(cluster.follower())
-                                    .newest(key, ReadOptions.getDefaultInstance(), Duration.ofSeconds(30)))
-                            .keyRecord())
-                    .extracting(found -> found.value().toStringUtf8())
-                    .isEqualTo("v");
-            cluster.replica(leader).handOver();
-            assertThat(cluster.read(cluster.leader(), "k")).isEqualTo("v");
         }
     }
 
