@@ -16,9 +16,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a simulated application chooses among members that never respond. */
+@Tag("slow")
 class ClientTest {
     private static final int TIMEOUT_MILLIS = 30_000;
 

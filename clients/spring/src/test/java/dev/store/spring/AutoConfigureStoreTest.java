@@ -11,6 +11,7 @@ import dev.store.testing.TestNamespace;
 import dev.store.testing.spring.AutoConfigureStore;
 import dev.store.testing.spring.ConfigEntry;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -38,6 +39,7 @@ import org.springframework.test.context.TestContextManager;
 @AutoConfigureStore(
         config = @ConfigEntry(name = "spring/billing.properties", content = "limits.max=1"),
         setup = AutoConfigureStoreTest.Keys.class)
+@Tag("slow")
 class AutoConfigureStoreTest {
     static class Keys implements Consumer<StoreClient> {
         @Override

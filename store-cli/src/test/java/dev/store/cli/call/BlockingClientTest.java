@@ -37,11 +37,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Tests the CLI's minimal gRPC client: flow control, failover, retries and error reporting. */
 @Timeout(30)
+@Tag("slow")
 class BlockingClientTest {
     private static final GetRequest GET =
             GetRequest.newBuilder().setKey(ByteString.copyFromUtf8("k")).build();

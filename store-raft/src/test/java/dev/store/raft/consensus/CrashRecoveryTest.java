@@ -10,12 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the state of a member that restarts without a quorum. Each stop is a crash, because {@link MapKeyspace} does not flush. */
 @Timeout(120)
+@Tag("slow")
 class CrashRecoveryTest {
     /** The marker's format: term 1, index 0, and their checksum. */
     private static final String FIRST_ENTRY = "0000000000000001" + "0000000000000000" + "b64e4ca2";

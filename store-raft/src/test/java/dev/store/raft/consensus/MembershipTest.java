@@ -18,6 +18,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Tests removing and replacing members, and transferring leadership. */
 @Timeout(90)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class MembershipTest {
     @TempDir
     Path directory;

@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.util.TimeDuration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests taking, installing and restoring snapshots on clusters of real replicas. */
 @Timeout(150)
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class SnapshotTest {
     private static final ReadOptions LOCAL = ReadOptions.newBuilder()
             .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)

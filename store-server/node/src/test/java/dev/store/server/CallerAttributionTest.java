@@ -36,6 +36,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
 
 /** Tests that a write is attributed to the client that made it, not to the member that forwarded it to the leader. */
 @Timeout(120)
+@Tag("slow")
 class CallerAttributionTest {
     private static final String CLIENT = "127.0.0.7";
 

@@ -36,6 +36,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +46,7 @@ import tools.jackson.databind.ObjectMapper;
 
 /** Checks the Java client against the cases that all clients share, which {@code clients/README.md} describes. */
 @Timeout(120)
+@Tag("slow")
 class ClientCasesTest {
     @RegisterExtension
     static final SharedCluster CLUSTER = SharedCluster.withNamespacePerTest(1);

@@ -27,12 +27,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests that a node serves other machines only with TLS and enforced access control. {@code PackagesIT} does so with a process. */
+@Tag("slow")
 class NetworkExposureTest {
     private static final String OPT_OUT = "node.insecure-network";
 

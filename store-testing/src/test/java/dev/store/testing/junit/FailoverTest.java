@@ -4,12 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
 import dev.store.testing.EmbeddedStore;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 // An example of docs/guides/testing.md.
 @StoreTest(nodes = 3)
-@Tag("slow")
 class FailoverTest {
     @Test
     void survivesTheLossOfTheLeader(EmbeddedStore store, StoreClient client) {

@@ -32,12 +32,14 @@ import dev.store.server.testing.ConfigCalls;
 import dev.store.server.testing.ConfigMessages;
 import dev.store.server.testing.SharesNode;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the calls that an editor needs: validation with positions, and browsing. */
 @SharesNode
+@Tag("slow")
 class ConfigEditingTest extends OneConfigNode {
     private static final String SCHEMA = """
             {"properties": {"db": {"properties": {"port": {"const": 1}}, "additionalProperties": false},

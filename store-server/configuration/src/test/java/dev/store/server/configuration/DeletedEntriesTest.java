@@ -63,6 +63,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what becomes of deleted entries and old versions. Each test has its own namespace. */
+@Tag("slow")
 class DeletedEntriesTest extends OneNode {
     private static final String ENTRY = "g/a";
 

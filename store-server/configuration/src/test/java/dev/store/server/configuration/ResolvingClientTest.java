@@ -26,10 +26,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests resolved subscriptions of the Java client. */
+@Tag("slow")
 class ResolvingClientTest {
     private static final Duration WAIT = Duration.ofSeconds(30);
     private static final AtomicInteger GROUPS = new AtomicInteger();

@@ -30,6 +30,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 /** Tests that grpc-java channels on {@code store:///SERVICE} choose the same instances as Store's balancers. */
 @Timeout(60)
 @ResourceLock("store name resolver")
+@Tag("slow")
 class ServiceChannelTest {
     @TempDir
     Path directory;

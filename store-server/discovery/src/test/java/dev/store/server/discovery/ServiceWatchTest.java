@@ -23,12 +23,14 @@ import dev.store.server.testing.TestCluster.Node;
 import java.io.IOException;
 import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** Tests service watches over gRPC, including while nodes stop and restart. */
 @Timeout(120)
+@Tag("slow")
 class ServiceWatchTest {
     @RegisterExtension
     static final SharedCluster SHARED = SharedCluster.withNamespacePerTest(3);
