@@ -40,6 +40,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -113,11 +114,14 @@ class EtcdClusterTest {
     @Test
     @Order(3)
     void statusNamesTheLeaderAndTheVersionOfTheProtocol() {
-        StatusResponse status = at(cluster.follower()).maintenance().status(StatusRequest.getDefaultInstance());
+        Node follower = cluster.follower();
+        Supplier<StatusResponse> read = () -> at(follower).maintenance().status(StatusRequest.getDefaultInstance());
+        // On a busy machine, the leader can change at any time.
+        TestCluster.await("the status names the leader", () -> read.get().getLeader() == idOf(cluster.leader()));
 
+        StatusResponse status = read.get();
         assertThat(status.getVersion()).isEqualTo("3.7.5");
-        assertThat(status.getLeader()).isEqualTo(idOf(cluster.leader()));
-        assertThat(status.getHeader().getMemberId()).isEqualTo(idOf(cluster.follower()));
+        assertThat(status.getHeader().getMemberId()).isEqualTo(idOf(follower));
         assertThat(status.getRaftTerm()).isPositive();
         assertThat(status.getRaftAppliedIndex()).isPositive();
         assertThat(status.getDbSizeInUse()).isBetween(1L, status.getDbSize());
