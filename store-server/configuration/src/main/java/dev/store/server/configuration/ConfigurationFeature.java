@@ -1,6 +1,6 @@
 package dev.store.server.configuration;
 
-import dev.store.server.configuration.secret.SecretsSettings;
+import dev.store.server.configuration.content.secret.SecretsSettings;
 import dev.store.server.discovery.DiscoveryModule;
 import dev.store.server.kernel.module.Assembly;
 import dev.store.server.kernel.module.Feature;

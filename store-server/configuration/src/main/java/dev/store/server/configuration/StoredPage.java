@@ -5,8 +5,8 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigListResponse;
 import dev.store.raft.v1.ConfigRecord;
-import dev.store.server.configuration.request.EntryName;
-import dev.store.server.configuration.state.ConfigKeyspaceReader;
+import dev.store.server.configuration.model.ConfigKeyspaceReader;
+import dev.store.server.configuration.model.EntryName;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a page of entries from the keyspace. It serves lists at a past revision, with content or with deleted entries. */

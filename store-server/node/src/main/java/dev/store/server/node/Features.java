@@ -2,7 +2,7 @@ package dev.store.server.node;
 
 import dev.store.server.backup.BackupFeature;
 import dev.store.server.configuration.ConfigurationFeature;
-import dev.store.server.configuration.spring.SpringAdapter;
+import dev.store.server.configuration.delivery.spring.SpringAdapter;
 import dev.store.server.consul.ConsulAdapter;
 import dev.store.server.discovery.DiscoveryFeature;
 import dev.store.server.dns.DnsAdapter;

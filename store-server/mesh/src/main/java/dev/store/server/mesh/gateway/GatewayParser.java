@@ -10,7 +10,7 @@ import dev.store.api.v1.GatewaySpec;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.server.configuration.rules.ContentTrees;
+import dev.store.server.configuration.content.rules.ContentTrees;
 import dev.store.server.discovery.directory.HostAddress;
 import dev.store.server.mesh.policy.PolicyDocument;
 import java.util.Locale;

@@ -2,8 +2,8 @@ package dev.store.server.mesh.gateway;
 
 import dev.store.api.v1.GatewaySpec;
 import dev.store.api.v1.GatewayVersion;
-import dev.store.server.configuration.canary.CanaryCandidate;
-import dev.store.server.configuration.canary.CanaryVersion;
+import dev.store.server.configuration.model.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryVersion;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

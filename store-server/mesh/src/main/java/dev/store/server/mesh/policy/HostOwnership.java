@@ -3,7 +3,7 @@ package dev.store.server.mesh.policy;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
-import dev.store.server.configuration.canary.CanaryVersion;
+import dev.store.server.configuration.model.CanaryVersion;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -8,7 +8,7 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRetry;
 import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficRules;
-import dev.store.server.configuration.rules.ContentTrees;
+import dev.store.server.configuration.content.rules.ContentTrees;
 import io.grpc.Status;
 import java.util.Arrays;
 import java.util.Locale;

@@ -10,7 +10,7 @@ import dev.store.api.v1.GatewayIssuer;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficValueMatch;
-import dev.store.server.configuration.rules.WrittenScalar;
+import dev.store.server.configuration.content.rules.WrittenScalar;
 import dev.store.server.kernel.json.LenientJson;
 import dev.store.server.kernel.settings.parsing.Suggestion;
 import java.time.Duration;

@@ -8,7 +8,7 @@ import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficTarget;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.server.configuration.rules.Publisher;
+import dev.store.server.configuration.content.rules.Publisher;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;

@@ -15,7 +15,7 @@ import dev.store.api.v1.GatewayVersion;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.request.Requests;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.kernel.auth.MethodPermission;
 import dev.store.server.kernel.auth.ReadFilter;

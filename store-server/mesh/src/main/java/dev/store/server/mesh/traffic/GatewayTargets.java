@@ -5,7 +5,7 @@ import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.kernel.auth.ReadFilter;
 import dev.store.server.mesh.gateway.EffectiveRoute;

@@ -6,7 +6,7 @@ import dev.store.api.v1.TrafficSupport;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.api.v1.TrafficWatchRequest;
 import dev.store.api.v1.TrafficWatchResponse;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.kernel.subscription.Checksums;
 import dev.store.server.kernel.subscription.SubscribedClients.Interest;
 import dev.store.server.kernel.subscription.Subscriber;

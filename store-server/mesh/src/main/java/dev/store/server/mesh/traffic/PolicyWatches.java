@@ -7,7 +7,7 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ResponseHeader;
 import dev.store.api.v1.TrafficWatchRequest;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.kernel.grpc.ResponseHeaders;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.quota.Quotas;

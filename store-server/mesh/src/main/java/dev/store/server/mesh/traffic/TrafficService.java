@@ -18,7 +18,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.request.Requests;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.kernel.admission.WorkClass;
 import dev.store.server.kernel.auth.MethodPermission;
 import dev.store.server.kernel.grpc.ResponseHeaders;

@@ -9,7 +9,7 @@ import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.XdsBootstrapRequest;
 import dev.store.api.v1.XdsClientType;
 import dev.store.raft.ReplicaInfo.MemberAddress;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.discovery.directory.HostAddress;
 import dev.store.server.kernel.json.JsonMappers;
 import dev.store.server.kernel.settings.Endpoint;

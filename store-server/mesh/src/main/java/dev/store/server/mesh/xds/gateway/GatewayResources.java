@@ -6,7 +6,7 @@ import dev.store.api.v1.GatewayVersion;
 import dev.store.api.v1.TrafficRateLimit;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.api.v1.XdsClient;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.mesh.gateway.EffectiveRoute;
 import dev.store.server.mesh.gateway.GatewayCertificates;
 import dev.store.server.mesh.gateway.TokenChecks;

@@ -4,7 +4,7 @@ import com.google.protobuf.Value;
 import dev.store.api.Limits;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.XdsClient;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.mesh.xds.v3.Node;
 import dev.store.server.mesh.xds.v3.SemanticVersion;
 import java.util.List;

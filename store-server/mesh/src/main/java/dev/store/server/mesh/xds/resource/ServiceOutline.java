@@ -1,7 +1,7 @@
 package dev.store.server.mesh.xds.resource;
 
 import dev.store.api.v1.TrafficVersion;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.discovery.directory.ResolvedService;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.mesh.policy.TrafficPolicies;

@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import dev.store.api.traffic.TrafficShares;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficVersion;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.discovery.directory.ResolvedService;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.mesh.policy.ResolvedPolicy;

@@ -3,7 +3,7 @@ package dev.store.server.mesh.xds.sidecar;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRateLimit;
 import dev.store.api.v1.TrafficVersion;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.mesh.policy.HostTable;
 import dev.store.server.mesh.policy.ResolvedPolicy;
 import dev.store.server.mesh.xds.resource.RateLimitFilters;

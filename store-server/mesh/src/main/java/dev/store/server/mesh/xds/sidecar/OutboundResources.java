@@ -1,7 +1,7 @@
 package dev.store.server.mesh.xds.sidecar;
 
 import dev.store.api.v1.TrafficVersion;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.mesh.xds.resource.RateLimitFilters;
 import dev.store.server.mesh.xds.resource.ResourceKind;
 import dev.store.server.mesh.xds.resource.ResourceName;

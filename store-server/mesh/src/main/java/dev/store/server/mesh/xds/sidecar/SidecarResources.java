@@ -4,7 +4,7 @@ import com.google.protobuf.Any;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficRules;
 import dev.store.api.v1.XdsClient;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.mesh.policy.CallerRules;
 import dev.store.server.mesh.policy.ResolvedPolicy;
 import dev.store.server.mesh.xds.bootstrap.SidecarPorts;

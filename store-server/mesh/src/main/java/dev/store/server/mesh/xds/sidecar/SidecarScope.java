@@ -1,7 +1,7 @@
 package dev.store.server.mesh.xds.sidecar;
 
 import dev.store.raft.Caller;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.mesh.policy.HostTable;
 import dev.store.server.mesh.xds.bootstrap.XdsBootstrapFile;
 import dev.store.server.mesh.xds.resource.NodeInfo;

@@ -8,7 +8,7 @@ import dev.store.api.v1.XdsClient;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.kernel.auth.ReadFilter;
 import dev.store.server.mesh.gateway.GatewayCertificates;
 import dev.store.server.mesh.gateway.GatewayParser;

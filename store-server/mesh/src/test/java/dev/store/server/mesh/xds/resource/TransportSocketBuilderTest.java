@@ -10,7 +10,7 @@ import dev.store.api.v1.Port;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.TrafficPolicy;
 import dev.store.api.v1.TrafficTls;
-import dev.store.server.configuration.canary.CanaryCandidate;
+import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.discovery.directory.ResolvedService;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.kernel.concurrent.HostResolver;

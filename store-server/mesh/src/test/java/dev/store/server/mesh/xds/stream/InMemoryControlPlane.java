@@ -7,7 +7,7 @@ import dev.store.api.v1.Port;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.raft.Caller;
-import dev.store.server.configuration.canary.CanaryVersion;
+import dev.store.server.configuration.model.CanaryVersion;
 import dev.store.server.discovery.directory.ResolvedService;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.kernel.auth.Authorizer;

@@ -1,0 +1,107 @@
+package dev.store.server.configuration.content.format;
+
+import dev.store.api.Limits;
+import dev.store.api.text.YamlErrors;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.snakeyaml.engine.v2.api.LoadSettings;
+import org.snakeyaml.engine.v2.api.lowlevel.Parse;
+import org.snakeyaml.engine.v2.events.AliasEvent;
+import org.snakeyaml.engine.v2.events.CollectionStartEvent;
+import org.snakeyaml.engine.v2.events.Event;
+import org.snakeyaml.engine.v2.events.ScalarEvent;
+import org.snakeyaml.engine.v2.exceptions.Mark;
+import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
+import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.schema.CoreSchema;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.NullNode;
+
+/**
+ * Parses YAML 1.2 in two passes. The first checks size and depth on the event stream, which needs no recursion. The
+ * second builds the tree.
+ */
+final class YamlContent {
+    static final LoadSettings SETTINGS = LoadSettings.builder()
+            .setLabel("content")
+            .setSchema(new CoreSchema())
+            .setAllowNonScalarKeys(true)
+            // Aliases are limited by counting the values that they expand to.
+            .setMaxAliasesForCollections(Integer.MAX_VALUE)
+            .setCodePointLimit(Limits.CONFIG_CONTENT_BYTES)
+            .build();
+
+    private YamlContent() {}
+
+    /** Parses a single document; returns null if there are several. */
+    static @Nullable JsonNode parse(String text) throws ContentParser.Malformed {
+        return only(documents(text));
+    }
+
+    /** The only document; null if there are several. */
+    static @Nullable JsonNode only(List<JsonNode> documents) {
+        return documents.size() > 1 ? null : documents.isEmpty() ? NullNode.getInstance() : documents.get(0);
+    }
+
+    /** Parses each document into a tree. */
+    static List<JsonNode> documents(String text) throws ContentParser.Malformed {
+        return documents(text, false);
+    }
+
+    /** The first document, with numbers and booleans as {@link dev.store.server.configuration.content.rules.WrittenScalar}s. */
+    static JsonNode parseAsWritten(String text) throws ContentParser.Malformed {
+        return documents(text, true).stream().findFirst().orElse(NullNode.getInstance());
+    }
+
+    static List<JsonNode> documents(String text, boolean asWritten) throws ContentParser.Malformed {
+        try {
+            countEvents(text);
+            List<JsonNode> documents = new ArrayList<>();
+            YamlTree tree = new YamlTree(asWritten);
+            BoundedComposer composer = new BoundedComposer(SETTINGS, text);
+            while (composer.hasNext()) {
+                documents.add(tree.of(composer.next()));
+            }
+            return documents;
+        } catch (MarkedYamlEngineException e) {
+            Mark mark = e.getProblemMark().orElse(null);
+            String problem = e.getProblem() == null ? String.valueOf(e.getMessage()) : e.getProblem();
+            throw mark == null
+                    ? new ContentParser.Malformed(problem, 0, 0)
+                    : new ContentParser.Malformed(problem, mark.getLine() + 1, mark.getColumn() + 1);
+        } catch (YamlEngineException | NumberFormatException e) {
+            throw new ContentParser.Malformed(YamlErrors.describe(e), 0, 0);
+        }
+    }
+
+    private static void countEvents(String text) throws ContentParser.Malformed {
+        TreeSize size = new TreeSize();
+        OpenAnchors anchors = new OpenAnchors();
+        int depth = 0;
+        for (Event event : new Parse(SETTINGS).parseString(text)) {
+            switch (event.getEventId()) {
+                case MappingStart, SequenceStart -> {
+                    size.add();
+                    TreeSize.depth(++depth);
+                    anchors.begin(((CollectionStartEvent) event).getAnchor());
+                }
+                case MappingEnd, SequenceEnd -> {
+                    depth--;
+                    anchors.end();
+                }
+                case Scalar -> {
+                    size.add();
+                    anchors.scalar(((ScalarEvent) event).getAnchor());
+                }
+                case Alias -> {
+                    size.add();
+                    anchors.alias((AliasEvent) event);
+                }
+                default -> {
+                    // Stream and document boundaries, and comments.
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** What configuration consists of: names, versions, canary rules, and the entries in the keyspace and in memory. */
+@NullMarked
+package dev.store.server.configuration.model;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Plans of releases: the comparison of a source with a namespace, its validation, and the order of its steps. */
-@NullMarked
-package dev.store.server.configuration.plan;
-
-import org.jspecify.annotations.NullMarked;

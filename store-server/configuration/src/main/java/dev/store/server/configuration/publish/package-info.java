@@ -1,5 +1,0 @@
-/** Configuration writes: publications, rollbacks, deletions, canary releases, schemas and retention. */
-@NullMarked
-package dev.store.server.configuration.publish;
-
-import org.jspecify.annotations.NullMarked;

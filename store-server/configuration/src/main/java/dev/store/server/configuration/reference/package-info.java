@@ -1,5 +1,0 @@
-/** Finds the references between entries, which are placeholders and Spring imports, and checks that they resolve. */
-@NullMarked
-package dev.store.server.configuration.reference;
-
-import org.jspecify.annotations.NullMarked;

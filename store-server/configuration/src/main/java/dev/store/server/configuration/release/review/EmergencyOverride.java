@@ -1,0 +1,91 @@
+package dev.store.server.configuration.release.review;
+
+import com.google.protobuf.Message;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.ConfigReview;
+import dev.store.raft.Caller;
+import dev.store.raft.v1.CommandResult;
+import dev.store.server.configuration.model.ConfigPermissions;
+import dev.store.server.configuration.model.ConfigRequests;
+import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.release.Clearance;
+import dev.store.server.configuration.release.ConfigContext;
+import dev.store.server.configuration.release.OptimisticTxnRunner;
+import dev.store.server.configuration.release.OptimisticTxnRunner.Change;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/** One write that gives a reason to skip approval. It counts as an override only if a rule covers it, and is then always audited. */
+public final class EmergencyOverride implements Clearance {
+    private static final String FIELD = "override_reason";
+
+    private final ConfigContext context;
+    private final Caller caller;
+    private final String method;
+    private final Message request;
+
+    /** Whether the latest attempt, which is the one that takes effect, has passed a rule. */
+    private volatile boolean used;
+
+    public EmergencyOverride(ConfigContext context, Caller caller, String method, Message request) {
+        this.context = context;
+        this.caller = caller;
+        this.method = method;
+        this.request = request;
+    }
+
+    /** The reason that a write request gives; empty if it is no override. */
+    public static String reason(Message request) {
+        return (String) request.getField(request.getDescriptorForType().findFieldByName(FIELD));
+    }
+
+    public <T> CompletableFuture<T> run(Change<T> write) {
+        ConfigRequests.text(FIELD, reason(request));
+        if (reason(request).isBlank()) {
+            throw ConfigRequests.invalid(FIELD, reason(request), "the reason for the override");
+        }
+        return context.txnRunner().run(caller, audited(write), this).whenComplete((response, failure) -> {
+            ErrorCode code =
+                    failure == null ? null : GrpcErrors.fromGrpc(failure).code();
+            if (used && code != null && code.outcome() == ErrorCode.Outcome.UNKNOWN) {
+                context.authorizer().recordUncertainAdminAction(caller, method, request, code.name());
+            }
+        });
+    }
+
+    private <T> Change<T> audited(Change<T> write) {
+        return new Change<>() {
+            @Override
+            public CompletableFuture<OptimisticTxnRunner.Plan<T>> plan(long revision) {
+                return write.plan(revision);
+            }
+
+            @Override
+            public T response(CommandResult result) {
+                if (used) {
+                    context.authorizer().recordAdminAction(caller, method, request, result.getRevision());
+                }
+                return write.response(result);
+            }
+        };
+    }
+
+    @Override
+    public @Nullable Stamp admit(List<EntryName> ruled) {
+        for (EntryName target : ruled) {
+            context.authorizer()
+                    .require(caller, method, ConfigPermissions.permission(AccessAction.ACCESS_ACTION_OVERRIDE, target));
+        }
+        used = !ruled.isEmpty();
+        return used
+                ? new Stamp(
+                        ConfigReview.newBuilder()
+                                .setOverrideReason(reason(request))
+                                .build(),
+                        null)
+                : null;
+    }
+}

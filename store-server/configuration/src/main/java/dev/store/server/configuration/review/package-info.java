@@ -1,5 +1,0 @@
-/** Approval rules, change requests and the emergency override. */
-@NullMarked
-package dev.store.server.configuration.review;
-
-import org.jspecify.annotations.NullMarked;

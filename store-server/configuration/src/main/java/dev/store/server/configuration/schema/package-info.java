@@ -1,5 +1,0 @@
-/** JSON Schema validation of configuration content. */
-@NullMarked
-package dev.store.server.configuration.schema;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Secret entries: their encryption, the keys, and the permission to read them. */
-@NullMarked
-package dev.store.server.configuration.secret;
-
-import org.jspecify.annotations.NullMarked;
