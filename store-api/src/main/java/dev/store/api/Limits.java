@@ -168,6 +168,18 @@ public final class Limits {
     /** Most entries and schemas that one step of a plan changes atomically. */
     public static final int CONFIG_STEP_CHANGES = 256;
 
+    /** Steps of a plan that is released in stages. */
+    public static final int CONFIG_STAGED_STEPS = 40;
+
+    /** Stages of a release. */
+    public static final int CONFIG_STAGES = 20;
+
+    /** Instances that one stage of a release selects or watches. */
+    public static final int CONFIG_STAGE_INSTANCES = 10_000;
+
+    /** Unfinished staged releases of a namespace, and also the finished ones that it keeps. */
+    public static final int CONFIG_STAGED_RELEASES = 100;
+
     /** Most parts in which the source of a plan is sent. */
     public static final int CONFIG_PLAN_PARTS = 1_000;
 

@@ -1,5 +1,11 @@
 package dev.store.cli.configuration;
 
+import com.google.common.base.Ascii;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigHistoryRequest;
+import java.time.Duration;
+import dev.store.api.Limits;
+import dev.store.cli.print.Text;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigGrayResponse;
@@ -25,10 +31,9 @@ import picocli.CommandLine.Parameters;
         header = "Promote the canary version to all instances.",
         description = {
             "A version that an instance has rejected is not promoted, unless you pass --allow rejected-version.",
-            "With --wait, the command first waits until all selected instances run the canary version, and keep"
-                    + " running it for the --soak time."
-                    + " If they do not, if there is none, or if one has rejected it, nothing"
-                    + " is promoted and the exit code is 3.",
+            "With --wait, the command first waits until all selected instances run the canary version, and stay healthy"
+                    + " for the --soak time. If they do not, if there is none, or if one has rejected it, nothing"
+                    + " is promoted and the exit code is 3. An instance that fails or disappears also aborts the release.",
             "After promoting, it waits until all subscribers run the version. If they do not, the exit" + " code is 1.",
             "A member that does not respond for 10 s is ignored, because its subscribers have moved to"
                     + " other members."
@@ -52,7 +57,7 @@ final class ConfigGrayPromote extends ConfigGrayChange {
             names = "--soak",
             paramLabel = "TIME",
             order = 2,
-            description = "How long the instances must keep running the version. Default: half of --wait, at most 10s.")
+            description = "How long the instances must run the version and stay healthy. Default: half of --wait, at most 10s.")
     @Nullable
     String soak;
 
@@ -73,17 +78,7 @@ final class ConfigGrayPromote extends ConfigGrayChange {
                 soak == null ? Math.min(DEFAULT_SOAK_MILLIS, millis / 2) : Durations.parseMillis("--soak", soak));
         long deadline = System.nanoTime() + millis * 1_000_000;
         RolloutStatus rolloutStatus = new RolloutStatus(client, namespace(), entry);
-        String late = wait != null ? rolloutStatus.await(deadline, true, soakNanos) : "";
-        if (!late.isEmpty()) {
-            throw new LocalFailure(
-                    ErrorCode.DEADLINE_EXCEEDED.name(),
-                    "nothing was promoted; " + late,
-                    "See `store config receipts " + entry
-                            + "`. Correct the version, wait longer, or abort the release.",
-                    ExitCode.UNAVAILABLE);
-        }
-
-        long tested = rolloutStatus.awaited().getGrayVersion();
+        long tested = wait == null ? 0 : tested(client, rolloutStatus.awaitCanary(deadline, Duration.ofNanos(soakNanos)));
         if (review.isRequest()) {
             return review.submit(this, client, ReviewChange.newBuilder().setPromoteGray(request(tested, List.of())));
         }
@@ -92,12 +87,36 @@ final class ConfigGrayPromote extends ConfigGrayChange {
                 confirmed -> client.unary(ConfigGrpc.getPromoteGrayMethod(), request(tested, confirmed)),
                 ConfigGrayResponse::getWarningsList);
         int code = print(entry, response, "promoted");
-        late = millis > 0 ? rolloutStatus.await(deadline + soakNanos, false) : "";
+        String late = millis > 0 ? rolloutStatus.awaitAll(deadline + soakNanos) : "";
         if (late.isEmpty()) {
             return code;
         }
         context.err().println("store: the version was promoted; " + late);
         return ExitCode.NO;
+    }
+
+    /** Returns the version that has passed, or fails. Without one, a promotion could take a version that another user has just started. */
+    private long tested(BlockingClient client, RolloutStatus.Trial trial) {
+        if (trial.version() == 0) {
+            throw new LocalFailure(ErrorCode.GRAY_NOT_FOUND.name(), "nothing was promoted; " + entry + " has no canary release" + lastAbort(client), "", ExitCode.NO);
+        } else if (trial.obstacle().isEmpty()) {
+            return trial.version();
+        } else if (trial.failed()) {
+            client.unary(ConfigGrpc.getAbortGrayMethod(), endRequest(entry, List.of()).toBuilder()
+                    .setExpectedVersion(trial.version()).setComment(Ascii.truncate(trial.obstacle(), Limits.CONFIG_TEXT_CHARACTERS, "...")).build());
+        }
+        throw new LocalFailure(ErrorCode.DEADLINE_EXCEEDED.name(), "nothing was promoted; " + trial.obstacle(),
+                trial.failed() ? "The canary release was aborted, so all instances get the old version again."
+                        : "See `store config receipts " + entry + "`. Correct the version, wait longer, or abort the release.",
+                ExitCode.UNAVAILABLE);
+    }
+
+    private String lastAbort(BlockingClient client) {
+        ConfigEntry last = client.unary(ConfigGrpc.getHistoryMethod(),
+                ConfigHistoryRequest.newBuilder().setNamespace(namespace()).setKey(ConfigText.key(entry)).setLimit(1).build()).getVersions(0);
+        return last.getGray() && last.getCanaryStepsCount() > 0
+                ? ", because version " + last.getVersion() + " was aborted: " + Text.escapeControls(last.getCanaryStepsList().getLast().getComment())
+                : "";
     }
 
     /** Requires the version that was waited for, because another user may have replaced it since. */

@@ -31,7 +31,12 @@ final class ConfigReceipts extends CallCommand {
             .number("SENT", "sent_version", ConfigReceipt::getSentVersion)
             .number("RUNNING", "running_version", ConfigReceipt::getRunningVersion)
             .field((json, receipt) -> json.field("acknowledged_at_ms", receipt.getAcknowledgedAtMs()))
-            .text("FAILURE", "failure", ConfigReceipt::getFailure)
+            .text("HEALTH", "health", receipt -> switch (receipt.getHealth()) {
+case CONFIG_HEALTH_HEALTHY -> "healthy";
+case CONFIG_HEALTH_CRITICAL -> "critical";
+case CONFIG_HEALTH_UNSPECIFIED, UNRECOGNIZED -> "";
+}).onlyIf(receipt -> receipt.getHealthValue() != 0)
+.text("FAILURE", "failure", ConfigReceipt::getFailure)
             .flexible();
 
     @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
@@ -61,7 +66,7 @@ final class ConfigReceipts extends CallCommand {
             context.err().println("store: " + RolloutStatus.rejected(response));
         }
         return response.getRejectedByCount() == 0
-                        && RolloutStatus.behind(response, false).isEmpty()
+                        && RolloutStatus.behind(response).isEmpty()
                         && response.getSilentMembersCount() == 0
                 ? ExitCode.OK
                 : ExitCode.NO;

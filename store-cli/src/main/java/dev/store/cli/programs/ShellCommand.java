@@ -1,5 +1,6 @@
 package dev.store.cli.programs;
 
+import java.io.InterruptedIOException;
 import dev.store.cli.process.OrphanKiller;
 import dev.store.cli.process.ProcessTree;
 import dev.store.cli.process.UserEnvironment;
@@ -15,11 +16,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The command of {@code --check}, {@code --reload} or {@code --ready}. The shell gets only what the user typed, and variables.
+ * The command of {@code --check}, {@code --reload}, {@code --ready} or {@code --gate}. The shell gets only what the user typed, and variables.
  *
  * @param role names it in messages
  */
-record ShellCommand(String role, String script, Duration timeout) {
+public record ShellCommand(String role, String script, Duration timeout) {
     static final String FILE_VARIABLE = "STORE_FILE";
 
     private static final int MAX_OUTPUT_BYTES = 16 << 10;
@@ -64,6 +65,19 @@ record ShellCommand(String role, String script, Duration timeout) {
                 .redirectError(Redirect.INHERIT)));
         if (!failure.isEmpty()) {
             throw new Rejection(failure, "");
+        }
+    }
+
+    /** Runs the command with further variables and its output on standard error, and returns why it failed, or the empty string. */
+    public String run(Map<String, String> variables) throws IOException {
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", "exec >&2; " + script).redirectOutput(Redirect.DISCARD).redirectError(Redirect.INHERIT);
+        UserEnvironment.restore(builder.environment());
+        builder.environment().putAll(variables);
+        try {
+            return await(start(builder));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the " + role + " was interrupted");
         }
     }
 

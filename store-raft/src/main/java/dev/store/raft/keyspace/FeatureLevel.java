@@ -12,8 +12,11 @@ public final class FeatureLevel {
     /** The lowest level that a leader writes, and below which a member takes no writes. {@link ApplyRules} has the older ones. */
     public static final int MINIMUM = 14;
 
+    /** The level that adds staged releases of configuration, and the records that mark the targets of references. */
+    public static final int STAGED_RELEASES = 15;
+
     /** The highest level that this version supports. A release adds at most one, and only if apply or a stored record changes. */
-    public static final int NEWEST = 14;
+    public static final int NEWEST = STAGED_RELEASES;
 
     private FeatureLevel() {}
 }

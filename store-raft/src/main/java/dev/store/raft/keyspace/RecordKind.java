@@ -31,6 +31,12 @@ public enum RecordKind {
     CONFIG_GRAY('g'),
     /** The retention policy for versions of configuration entries: group, name (empty for the group). */
     CONFIG_POLICY('p'),
+    /** A staged release: number. From feature level 15, like the next two. */
+    CONFIG_RELEASE('G'),
+    /** The changes of one step of a staged release: number, index. */
+    CONFIG_RELEASE_STEP('H'),
+    /** An empty record that each write of a reference to an entry puts: group, name (empty for any entry of the group). */
+    CONFIG_USE('U'),
     /** An approval rule: group and an empty name, or no parts for the whole namespace. */
     APPROVAL_RULE('A'),
     /** A change request: number. */

@@ -43,7 +43,9 @@ record RecordResource(AccessKind kind, NameRange names, boolean isSettings) {
             case LOCK_WAITER, LOCK_OWNER, BARRIER_PARTY, BARRIER -> named(AccessKind.ACCESS_KIND_LOCKS, prefix, false);
             case ZNODE, ZNODE_CHILDREN -> named(AccessKind.ACCESS_KIND_KEYS, prefix, false);
             case ZNODE_SESSION, ZNODE_MULTI -> new RecordResource(AccessKind.ACCESS_KIND_KEYS, NameRange.ALL, false);
-            case ORIGIN, VERSION_FLOORS -> null;
+            case ORIGIN, VERSION_FLOORS, CONFIG_USE -> null;
+            // A release changes no entry by itself. The records of its versions are checked like any others.
+            case CONFIG_RELEASE, CONFIG_RELEASE_STEP -> null;
             case KEYRING, REGION_LINK, REGION_IMPORT, REGION_SYNC, EVACUATION ->
                 new RecordResource(AccessKind.ACCESS_KIND_CLUSTER, NameRange.ALL, true);
             // A request changes no entry. The records that its approval writes are checked like any others.

@@ -1,5 +1,9 @@
 package dev.store.server.configuration;
 
+import dev.store.server.discovery.DiscoveryModule;
+import dev.store.api.plan.HealthGate;
+import dev.store.server.configuration.delivery.InstanceHealth;
+import dev.store.server.configuration.release.staged.ReleaseController;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigSubscribeRequest;
@@ -67,15 +71,15 @@ public final class ConfigModule implements ServerModule {
     private final OpenRequests openRequests = new OpenRequests();
     private final List<ContentRule> rules = new ArrayList<>();
     private final AccessModule access;
-    private final RegionView regions;
+    private final DiscoveryModule discovery;
     private @Nullable ConfigContext shared;
     private volatile @Nullable KeyManager keys;
     private @Nullable AutoAbort autoAbort;
     private @Nullable RetentionJob retention;
     private @Nullable PlanService plans;
 
-    public ConfigModule(RegionView regions, AccessModule access) {
-        this.regions = regions;
+    public ConfigModule(DiscoveryModule discovery, AccessModule access) {
+this.discovery = discovery;
         this.access = access;
     }
 
@@ -112,7 +116,7 @@ public final class ConfigModule implements ServerModule {
         ConfigContext context = context(serverContext, validator, secrets);
         shared = context;
         autoAbort = new AutoAbort(context);
-        subscriptions.onRejection(autoAbort::rejected);
+subscriptions.onRejection(autoAbort::rejected);
         RetentionClock clock = serverContext.threads().retentionClock();
         retention = new RetentionJob(serverContext.replica(), clock::nanoTime, serverContext.clock());
         serverContext.threads().every(serverContext.settings().history().checkInterval(), "retention", retention::tick);
@@ -122,21 +126,20 @@ public final class ConfigModule implements ServerModule {
     private ConfigContext context(ServerContext serverContext, PublishValidator validator, Secrets secrets) {
         Records records = serverContext.records();
         References references = new References(view.references(), records, secrets, serverContext.authorizer());
-        CopiedGroups copied = new CopiedGroups(regions);
+        CopiedGroups copied = new CopiedGroups(discovery.regions());
         return new ConfigContext(
                 view,
                 records,
                 serverContext.headers(),
                 serverContext.reads().pool(),
-                new OptimisticTxnRunner(records, references, copied),
+                new OptimisticTxnRunner(records),
                 validator,
                 new DraftFormats(validator),
-                new VersionExpiry(view, serverContext.reads(), serverContext.clock()),
+                new VersionExpiry(view, serverContext.clock()),
                 serverContext.authorizer(),
                 secrets,
-                references,
-                copied);
-    }
+                references, copied, serverContext.replica()::featureLevel);
+}
 
     private void serve(ServerContext serverContext, Ports ports, ConfigContext context, KeyManager manager) {
         ResponseHeaders headers = serverContext.headers();
@@ -155,9 +158,10 @@ public final class ConfigModule implements ServerModule {
                 serverContext.replica(),
                 records,
                 view,
-                subscriptions,
-                serverContext.members()::channel,
-                ROLLOUT_STATUS_TIMEOUT);
+                subscriptions, new InstanceHealth(discovery.view()), serverContext.members()::channel, ROLLOUT_STATUS_TIMEOUT);
+ReleaseController releases = new ReleaseController(context, serverContext.replica(), rolloutStatus, HealthGate.GRACE);
+subscriptions.onRejection(releases::rejected);
+serverContext.threads().every(ReleaseController.INTERVAL, "staged-releases", releases::tick);
         serverContext
                 .threads()
                 .every(

@@ -1,5 +1,13 @@
 package dev.store.server.configuration;
 
+import dev.store.api.v1.ConfigListSchemasRequest;
+import dev.store.api.v1.ConfigListSchemasResponse;
+import dev.store.api.v1.ConfigSchema;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.Limits;
+import java.util.List;
+import dev.store.server.configuration.release.staged.ReleaseCalls;
+import dev.store.api.error.StoreException;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import dev.store.api.v1.AccessAction;
@@ -26,9 +34,7 @@ import dev.store.server.configuration.release.ConfigContext;
 import dev.store.server.configuration.release.ConfigWrites;
 import dev.store.server.configuration.release.DraftValidation;
 import dev.store.server.configuration.release.OptimisticTxnRunner;
-import dev.store.server.configuration.release.SchemaChanges;
 import dev.store.server.configuration.release.plan.PlanService;
-import dev.store.server.configuration.release.review.EmergencyOverride;
 import dev.store.server.kernel.admission.WorkClass;
 import dev.store.server.kernel.auth.MethodPermission;
 import dev.store.server.kernel.grpc.ServiceMethods;
@@ -45,7 +51,7 @@ import java.util.function.BiFunction;
 final class ConfigService implements BindableService {
     private final ConfigContext context;
     private final ConfigReads reads;
-    private final SchemaChanges schemas;
+    private final ReleaseCalls releases;
     private final ConfigWrites writes;
     private final RolloutStatusCollector receipts;
     private final SubscriberContext subscribers;
@@ -69,7 +75,7 @@ final class ConfigService implements BindableService {
         this.keys = keys;
         this.context = context;
         this.reads = new ConfigReads(context, subscribers.json());
-        this.schemas = new SchemaChanges(context);
+        this.releases = new ReleaseCalls(context);
         this.writes = new ConfigWrites(context);
         this.receipts = receipts;
         this.subscribers = subscribers;
@@ -81,7 +87,7 @@ final class ConfigService implements BindableService {
         return withWrites(subscriberAndKeyMethods())
                 .unary(ConfigGrpc.getGetMethod(), ConfigPermissions.read(request -> request.getKey()), reads::get)
                 .unary(ConfigGrpc.getListMethod(), ConfigPermissions.LIST, reads::list)
-                .unary(ConfigGrpc.getBrowseMethod(), ConfigPermissions.BROWSE, new EntryBrowser(context)::browse)
+                .unary(ConfigGrpc.getBrowseMethod(), ConfigPermissions.readsSome(), new EntryBrowser(context)::browse)
                 .unary(ConfigGrpc.getValidateMethod(), ConfigPermissions.VALIDATE, new DraftValidation(context)::run)
                 .unary(
                         ConfigGrpc.getReferencesMethod(),
@@ -96,7 +102,9 @@ final class ConfigService implements BindableService {
                 .unary(
                         ConfigGrpc.getListSchemasMethod(),
                         ConfigPermissions.readGroup(request -> request.getGroup()),
-                        schemas::list)
+                        this::listSchemas)
+.unary(ConfigGrpc.getListReleasesMethod(), ConfigPermissions.readsSome(), releases::list)
+.unary(ConfigGrpc.getGetReleaseMethod(), ConfigPermissions.readsSome(), releases::get)
                 .unary(
                         ConfigGrpc.getListGraysMethod(),
                         ConfigPermissions.readGroup(request -> request.getGroup()),
@@ -105,73 +113,35 @@ final class ConfigService implements BindableService {
     }
 
     private ServiceMethods withWrites(ServiceMethods methods) {
-        return methods.unary(ConfigGrpc.getPublishMethod(), ConfigPermissions.PUBLISH, this::publish)
-                .unary(ConfigGrpc.getPlanMethod(), ConfigPermissions.PLAN, plans::plan)
-                .unary(
-                        ConfigGrpc.getApplyMethod(),
-                        ConfigPermissions.APPLY,
-                        direct(ConfigGrpc.getApplyMethod(), writes::apply))
-                .unary(
-                        ConfigGrpc.getRollbackMethod(),
-                        ConfigPermissions.ROLLBACK,
-                        direct(ConfigGrpc.getRollbackMethod(), writes::rollback))
-                .unary(
-                        ConfigGrpc.getDeleteMethod(),
-                        ConfigPermissions.DELETE,
-                        direct(ConfigGrpc.getDeleteMethod(), writes::delete))
-                .unary(
-                        ConfigGrpc.getPurgeMethod(),
-                        ConfigPermissions.PURGE,
-                        direct(ConfigGrpc.getPurgeMethod(), writes::purge))
-                .unary(ConfigGrpc.getSetRetentionMethod(), ConfigPermissions.SET_RETENTION, this::setRetention)
-                .unary(
-                        ConfigGrpc.getSetSchemaMethod(),
-                        ConfigPermissions.SET_SCHEMA,
-                        direct(ConfigGrpc.getSetSchemaMethod(), writes::setSchema))
-                .unary(
-                        ConfigGrpc.getDeleteSchemaMethod(),
-                        ConfigPermissions.DELETE_SCHEMA,
-                        direct(ConfigGrpc.getDeleteSchemaMethod(), writes::deleteSchema))
-                .unary(
-                        ConfigGrpc.getStartGrayMethod(),
-                        ConfigPermissions.START_GRAY,
-                        direct(ConfigGrpc.getStartGrayMethod(), writes::startGray))
-                .unary(
-                        ConfigGrpc.getPromoteGrayMethod(),
-                        ConfigPermissions.END_GRAY,
-                        direct(ConfigGrpc.getPromoteGrayMethod(), writes::promoteGray))
-                .unary(
-                        ConfigGrpc.getAbortGrayMethod(),
-                        ConfigPermissions.END_GRAY,
-                        direct(ConfigGrpc.getAbortGrayMethod(), writes::abortGray));
-    }
+        return methods.unary(ConfigGrpc.getPublishMethod(), ConfigPermissions.PUBLISH, writes::publish)
+.unary(ConfigGrpc.getPlanMethod(), ConfigPermissions.readsSome(), plans::plan)
+.unary(ConfigGrpc.getApplyMethod(), ConfigPermissions.APPLY, writes::apply)
+.unary(ConfigGrpc.getRollbackMethod(), ConfigPermissions.ROLLBACK, writes::rollback)
+.unary(ConfigGrpc.getDeleteMethod(), ConfigPermissions.DELETE, writes::delete)
+.unary(ConfigGrpc.getPurgeMethod(), ConfigPermissions.PURGE, writes::purge)
+.unary(ConfigGrpc.getSetRetentionMethod(), ConfigPermissions.SET_RETENTION, writes::setRetention)
+.unary(ConfigGrpc.getSetSchemaMethod(), ConfigPermissions.SET_SCHEMA, writes::setSchema)
+.unary(ConfigGrpc.getDeleteSchemaMethod(), ConfigPermissions.DELETE_SCHEMA, writes::deleteSchema)
+.unary(ConfigGrpc.getStartGrayMethod(), ConfigPermissions.START_GRAY, writes::startGray)
+.unary(ConfigGrpc.getPromoteGrayMethod(), ConfigPermissions.END_GRAY, writes::promoteGray)
+.unary(ConfigGrpc.getAbortGrayMethod(), ConfigPermissions.END_GRAY, writes::abortGray)
+.unary(ConfigGrpc.getDecideReleaseMethod(), ConfigPermissions.DECIDE_RELEASE, releases::decide);
+}
 
-    /** The handler of a write that is made at once, without a change request. */
-    private <Q extends Message, R> ServiceMethods.UnaryHandler<Q, R> direct(
-            MethodDescriptor<Q, R> method, BiFunction<Caller, Q, OptimisticTxnRunner.Change<R>> change) {
-        return (caller, request) -> {
-            OptimisticTxnRunner.Change<R> write = change.apply(caller, request);
-            return EmergencyOverride.reason(request).isEmpty()
-                    ? context.txnRunner().run(caller, write)
-                    : new EmergencyOverride(context, caller, method.getFullMethodName(), request).run(write);
-        };
-    }
-
-    private CompletableFuture<ConfigPublishResponse> publish(Caller caller, ConfigPublishRequest request) {
-        return request.getDryRun()
-                ? writes.dryRun(caller, request)
-                : direct(ConfigGrpc.getPublishMethod(), writes::publish).unary(caller, request);
-    }
-
-    /** A publication reads the retention from the view without a transaction condition, so wait until the view has it. */
-    private CompletableFuture<ConfigSetRetentionResponse> setRetention(
-            Caller caller, ConfigSetRetentionRequest request) {
-        return direct(ConfigGrpc.getSetRetentionMethod(), writes::setRetention)
-                .unary(caller, request)
-                .thenCompose(response -> context.txnRunner()
-                        .awaitViews(response.getHeader().getRevision())
-                        .thenApply(shown -> response));
-    }
+private CompletableFuture<ConfigListSchemasResponse> listSchemas(Caller caller, ConfigListSchemasRequest request) {
+String namespace = caller.namespace();
+String group = ConfigRequests.groupFilter(request.getGroup());
+Requests.read(request.getRead());
+return context.records().fresh(request.getRead()).thenApply(revision -> {
+List<ConfigSchema> schemas = context.view().schemasFrom(new EntryName(namespace, group, "")).entrySet().stream()
+.takeWhile(next -> next.getKey().namespace().equals(namespace) && (group.isEmpty() || next.getKey().group().equals(group)))
+.map(next -> next.getValue().toProto()).toList();
+if (schemas.stream().mapToLong(ConfigSchema::getSerializedSize).sum() > Limits.RESULT_BYTES) {
+throw new StoreException(ErrorCode.RESULT_TOO_LARGE, "schemas: more than " + Limits.RESULT_BYTES + " bytes (expected: fewer; list one group at a time)");
+}
+return ConfigListSchemasResponse.newBuilder().setHeader(context.headers().at(revision)).addAllSchemas(schemas).build();
+});
+}
 
     private ServiceMethods subscriberAndKeyMethods() {
         return new ServiceMethods(ConfigGrpc.getServiceDescriptor(), Caller.STORE)

@@ -17,6 +17,6 @@ public final class ConfigurationFeature implements Feature {
 
     @Override
     public void install(Assembly node) {
-        node.add(new ConfigModule(node.get(DiscoveryModule.class).regions(), node.get(AccessModule.class)));
+        node.add(new ConfigModule(node.get(DiscoveryModule.class), node.get(AccessModule.class)));
     }
 }

@@ -89,6 +89,8 @@ final class EventDecoder {
             case ACCESS_MODE -> AccessEvents.mode(change);
             // These records accompany one of the others, except logins, which belong in the audit log.
             case HEARTBEAT, OVERRIDE, CONFIG_DELETED, VERSION_FLOORS, LOCK_OWNER, ORIGIN, LOGIN, KEYRING -> null;
+            // The versions of a staged release have the events of a canary release.
+            case CONFIG_RELEASE, CONFIG_RELEASE_STEP, CONFIG_USE -> null;
             // Rules and links belong in the audit log.
             case APPROVAL_RULE, CHANGE_CONTENT, REGION_LINK, REGION_IMPORT, REGION_SYNC, EVACUATION -> null;
             // The feed cannot apply the ACLs of znodes. ZooKeeper's recursive watches do.

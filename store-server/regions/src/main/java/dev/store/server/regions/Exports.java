@@ -1,5 +1,6 @@
 package dev.store.server.regions;
 
+import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.RegionDescribeRequest;
@@ -108,7 +109,8 @@ final class Exports {
 
         CompletableFuture<RegionExportResponse> respond(Caller caller, RegionExportRequest request) {
             Requests.between("known", request.getKnownCount(), 0, KNOWN_PER_REQUEST);
-            CopiedData.Exporter data = exporter(caller, request);
+            Requests.between("releases", request.getReleasesCount(), 0, Limits.CONFIG_STAGED_RELEASES);
+CopiedData.Exporter data = exporter(caller, request);
             long deadline = System.nanoTime() + WAIT_NANOS;
             return context.fresh().thenCompose(revision -> {
                 requireSource(request, revision);
@@ -122,7 +124,7 @@ final class Exports {
             RegionExportRequest wanted = request.toBuilder()
                     .clearKnown()
                     .clearMoreKnown()
-                    .clearSeenRevision()
+                    .clearSeenRevision().clearReleases()
                     .build();
             if (exporter == null) {
                 RegionSelection selection = Selections.validated(request.getSelection());
@@ -200,7 +202,8 @@ final class Exports {
                     return true;
                 }
             }
-            boolean ready = inRound || data.compare() || first;
+            data.noteReleases(request.getCopyRegion(), request.getReleasesMap());
+boolean ready = inRound || data.compare() || first;
             first = false;
             inRound = data.fill(response);
             response.setMore(inRound);

@@ -1,5 +1,6 @@
 package dev.store.server.regions;
 
+import java.util.stream.Stream;
 import com.google.common.collect.Lists;
 import dev.store.api.client.Calls;
 import dev.store.api.client.ResumingStream;
@@ -124,7 +125,7 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
                 .setRegion(link.getRegion())
                 .setHistory(link.getHistory())
                 .setSelection(fence.selection())
-                .setSeenRevision(seenRevision)
+                .setSeenRevision(seenRevision).setCopyRegion(fence.ownRegion()).putAllReleases(Objects.requireNonNull(importer).takeReports())
                 .addAllKnown(known.hasNext() ? known.next() : List.of());
         if (stream != null) {
             stream.send(request.setMoreKnown(known.hasNext()).build());
@@ -139,7 +140,8 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
             copy.apply(response);
             if (!response.getMore()) {
                 String problem = copy.finishRound();
-                compared = true;
+                // An operator's acceptance also covers what follows a trial that it has found.
+compared |= !copy.isTrying();
                 if (problem.isEmpty()) {
                     // The proof of a replaced session says nothing about the import as it is now.
                     fence.requireHeld();
@@ -162,7 +164,7 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
                 stored.toBuilder().setStale(progress.isOverdue() || (stored.getStale() && ageMs.isEmpty()));
         long provenAtMs = System.currentTimeMillis() - ageMs.orElse(0);
         if (compared) {
-            next.setAcceptedAt(fence.settings().value().getAcceptedAt());
+next.setAcceptedAt(fence.settings().value().getAcceptedAt());
         }
         boolean due = complete && Math.abs(provenAtMs - stored.getProvenAtMs()) > CopyProgress.RECORD_EVERY.toMillis();
         if (due || !next.build().equals(stored)) {

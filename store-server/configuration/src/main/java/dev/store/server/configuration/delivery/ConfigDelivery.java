@@ -65,7 +65,7 @@ public final class ConfigDelivery extends Subscription {
         ConfigSubscriberState made = new ConfigSubscriberState(
                 caller.in(request.getNamespace()),
                 request,
-                name -> context.authorizer().permissions(caller).allows(ConfigPermissions.readPermission(name)),
+                needed -> context.authorizer().permissions(caller).allows(needed),
                 stream::wake,
                 onStop);
         this.context = context;

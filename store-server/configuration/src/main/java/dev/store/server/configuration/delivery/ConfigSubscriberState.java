@@ -1,5 +1,8 @@
 package dev.store.server.configuration.delivery;
 
+import dev.store.server.configuration.model.ConfigPermissions;
+import dev.store.raft.access.RequiredPermission;
+import java.util.concurrent.ThreadLocalRandom;
 import dev.store.api.Limits;
 import dev.store.api.configuration.Receipts;
 import dev.store.api.v1.ConfigAck;
@@ -51,7 +54,8 @@ final class ConfigSubscriberState {
 
     private final String namespace;
     private final String principal;
-    private final Predicate<EntryName> mayRead;
+    private final Predicate<RequiredPermission> allows;
+private final long streamId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     private final ConfigInstance description;
     private final CanaryCandidate instance;
     private final Set<EntryName> entries = new HashSet<>(2);
@@ -88,17 +92,16 @@ final class ConfigSubscriberState {
      * Creates a subscriber. It receives nothing until it is added to {@link Subscriptions}.
      *
      * @param subscription the validated request
-     * @param mayRead whether the caller may read an entry now
+     * @param allows whether the caller has a permission now
      * @param onWork runs on the feed thread when a change is queued
      * @param onStop runs when the node stops
      */
     ConfigSubscriberState(
             Caller caller,
             ConfigSubscription subscription,
-            Predicate<EntryName> mayRead,
-            Runnable onWork,
+            Predicate<RequiredPermission> allows, Runnable onWork,
             Runnable onStop) {
-        this.mayRead = mayRead;
+        this.allows = allows;
         this.principal = caller.principal();
         this.namespace = caller.namespace();
         this.instance = CanaryCandidate.of(subscription.getInstance(), caller.address());
@@ -137,7 +140,11 @@ final class ConfigSubscriberState {
                 || groups.contains(new EntryName(namespace, "", ""));
     }
 
-    CanaryCandidate instance() {
+    boolean allows(RequiredPermission permission) {
+return allows.test(permission);
+}
+
+CanaryCandidate instance() {
         return instance;
     }
 
@@ -382,7 +389,7 @@ final class ConfigSubscriberState {
                 .min(Comparator.comparing(
                                 (ConfigReceipt.Builder way) -> way.getFailure().isEmpty())
                         .thenComparing(way -> way.getRunningVersion() == target))
-                .map(worst -> worst.setInstance(description).setMeantVersion(target));
+                .map(worst -> worst.setInstance(description).setStreamId(streamId).setMeantVersion(target));
     }
 
     /**
@@ -403,7 +410,7 @@ final class ConfigSubscriberState {
                 }
             }
         });
-        return ways.isEmpty() || mayRead.test(name) ? ways : List.of();
+        return ways.isEmpty() || allows(ConfigPermissions.readPermission(name)) ? ways : List.of();
     }
 
     private ConfigReceipt.Builder ownStatus(EntryName name, ConfigView view) {

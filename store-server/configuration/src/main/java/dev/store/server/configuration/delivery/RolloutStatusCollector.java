@@ -1,5 +1,12 @@
 package dev.store.server.configuration.delivery;
 
+import dev.store.server.configuration.model.LocalRead;
+import dev.store.server.peer.v1.LocalReleaseRequest;
+import dev.store.server.peer.v1.LocalReleaseResponse;
+import dev.store.server.peer.v1.ReleaseSubscriber;
+import dev.store.raft.ReplicaInfo;
+import dev.store.server.configuration.model.StagedRelease;
+import java.util.stream.Stream;
 import dev.store.api.v1.ConfigAcknowledgeRequest;
 import dev.store.api.v1.ConfigAcknowledgeResponse;
 import dev.store.api.v1.ConfigReceipt;
@@ -39,6 +46,7 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
     private final Records records;
     private final ConfigView view;
     private final Subscriptions subscriptions;
+private final InstanceHealth health;
     private final Function<String, Channel> others;
     private final Duration timeout;
 
@@ -52,13 +60,13 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
             Replica replica,
             Records records,
             ConfigView view,
-            Subscriptions subscriptions,
-            Function<String, Channel> others,
+            Subscriptions subscriptions, InstanceHealth health, Function<String, Channel> others,
             Duration timeout) {
         this.replica = replica;
         this.records = records;
         this.view = view;
         this.subscriptions = subscriptions;
+this.health = health;
         this.others = others;
         this.timeout = timeout;
     }
@@ -68,18 +76,14 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
         UnaryResponses.respond(call, () -> {
             EntryName name = ConfigRequests.entry(
                     request.getEntry().getNamespace(), request.getEntry().getKey());
-            ReadOptions caughtUp = ReadOptions.newBuilder()
-                    .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-                    .setAtLeastRevision(request.getAtLeastRevision())
-                    .build();
-            return records.fresh(caughtUp).thenApply(revision -> local(name));
+            return records.fresh(LocalRead.at(request.getAtLeastRevision())).thenApply(revision -> local(name));
         });
     }
 
     private LocalReceiptsResponse local(EntryName name) {
         return LocalReceiptsResponse.newBuilder()
                 .addAllReceipts(
-                        subscriptions.rolloutStatus(name, view, replica.info().name()))
+                        subscriptions.rolloutStatus(name, view, health, replica.info().name()))
                 .build();
     }
 
@@ -124,6 +128,30 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
                             .thenComparing(ConfigReceipt::getMember));
                     return response.addAllReceipts(receipts).build();
                 });
+    }
+
+    /** The subscribers of a staged release on the members that respond, and the names of the others. */
+    public record ReleaseStatus(List<ReleaseSubscriber> subscribers, List<String> silentMembers) {}
+
+    public CompletableFuture<ReleaseStatus> of(StagedRelease.Id release) {
+        return records.fresh(ReadOptions.getDefaultInstance()).thenCompose(revision -> {
+            LocalReleaseRequest request = LocalReleaseRequest.newBuilder().setNamespace(release.namespace()).setRelease(release.number()).setAtLeastRevision(revision).build();
+            ReplicaInfo info = replica.info();
+            return ClusterSurvey.all(info, member -> member.name().equals(info.name()) ? local(request) : ClusterSurvey.adapt(peer(member).localRelease(request)));
+        }).thenApply(results -> new ReleaseStatus(
+                results.stream().flatMap(result -> Stream.ofNullable(result.response())).flatMap(response -> response.getSubscribersList().stream()).toList(),
+                results.stream().filter(result -> result.response() == null).map(result -> result.member().name()).toList()));
+    }
+
+    @Override
+    public void localRelease(LocalReleaseRequest request, StreamObserver<LocalReleaseResponse> call) {
+        UnaryResponses.respond(call, () -> local(request));
+    }
+
+    private CompletableFuture<LocalReleaseResponse> local(LocalReleaseRequest request) {
+        StagedRelease.Id release = new StagedRelease.Id(request.getNamespace(), request.getRelease());
+        return records.fresh(LocalRead.at(request.getAtLeastRevision())).thenCompose(revision -> records.reads().pool().submit(
+                () -> LocalReleaseResponse.newBuilder().addAllSubscribers(subscriptions.subscribersOf(view.entriesOf(release), view, health)).build()));
     }
 
     /** Passes an acknowledgement to all members, because a load balancer may have sent the stream to another one. */

@@ -81,7 +81,7 @@ public record SubscriberContext(
             return names.stream()
                     .map(name -> stored.head(name)
                             .filter(head -> !head.isLive())
-                            .map(stored::deletedState)
+                            .map(stored::state)
                             .orElse(EntryState.none(name)))
                     .toList();
         });

@@ -1,5 +1,12 @@
 package dev.store.server.configuration.delivery;
 
+import java.util.BitSet;
+import com.google.protobuf.ByteString;
+import java.util.concurrent.CopyOnWriteArrayList;
+import dev.store.api.plan.HealthGate;
+import java.util.Objects;
+import dev.store.server.peer.v1.ReleaseSubscriber;
+import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.api.configuration.Receipts;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigAcknowledgeRequest;
@@ -42,7 +49,7 @@ public final class Subscriptions implements ConfigView.Listener {
 
     private final Set<ConfigSubscriberState> all = ConcurrentHashMap.newKeySet();
 
-    private volatile RejectionListener rejections = (name, version, instance, principal, who, failure) -> {};
+    private final List<RejectionListener> rejections = new CopyOnWriteArrayList<>();
 
     /** Learns of each version that a subscriber of this member rejects. It must not block. */
     public interface RejectionListener {
@@ -52,7 +59,7 @@ public final class Subscriptions implements ConfigView.Listener {
     }
 
     public void onRejection(RejectionListener listener) {
-        rejections = listener;
+        rejections.add(listener);
     }
 
     /** Records that a subscriber has applied or rejected a version. */
@@ -73,7 +80,7 @@ public final class Subscriptions implements ConfigView.Listener {
         ConfigInstance instance = subscriber.description();
         String who = instance.getId().isEmpty() ? instance.getAddress() : instance.getId();
         versions.forEach((name, version) ->
-                rejections.rejected(name, version, subscriber.instance(), subscriber.principal(), who, failure));
+                rejections.forEach(listener -> listener.rejected(name, version, subscriber.instance(), subscriber.principal(), who, failure)));
     }
 
     /** Starts or stops to queue the changes of a used entry for a subscriber. */
@@ -147,7 +154,7 @@ public final class Subscriptions implements ConfigView.Listener {
     }
 
     /** The rollout status of an entry for this member's subscribers. */
-    List<ConfigReceipt> rolloutStatus(EntryName name, ConfigView view, String member) {
+    List<ConfigReceipt> rolloutStatus(EntryName name, ConfigView view, InstanceHealth health, String member) {
         Set<ConfigSubscriberState> using = byUse.subscribers(name);
         List<ConfigReceipt> rolloutStatus = new ArrayList<>();
         // An instance can use an entry through the placeholders of several subscriptions, and gets one row for them.
@@ -163,7 +170,7 @@ public final class Subscriptions implements ConfigView.Listener {
                     ? null
                     : subscriber
                             .rolloutStatus(name, view)
-                            .map(row -> row.setMember(member).build())
+                            .map(row -> row.setMember(member).setHealth(health.of(subscriber)).build())
                             .orElse(null);
             if (status != null && (using.contains(subscriber) || !indexed.contains(subscriber))) {
                 ofUsers.merge(
@@ -174,6 +181,30 @@ public final class Subscriptions implements ConfigView.Listener {
         }
         rolloutStatus.addAll(ofUsers.values());
         return rolloutStatus;
+    }
+
+    /** This member's subscriptions that have an instance id and get any of some entries, each with its worst status among those. */
+    List<ReleaseSubscriber> subscribersOf(List<EntryState> entries, ConfigView view, InstanceHealth health) {
+        Map<ConfigSubscriberState, ConfigReceipt> worst = new HashMap<>();
+        Map<ConfigSubscriberState, BitSet> received = new HashMap<>();
+        for (int i = 0; i < entries.size(); i++) {
+            EntryName name = entries.get(i).name();
+            for (ConfigSubscriberState subscriber : subscribers(name)) {
+                // The subscription of a group leaves out the secrets that its caller may not reveal.
+                boolean hidden = entries.get(i).record().getSecret() && !subscriber.allows(Secrets.permission(name));
+                ConfigReceipt.Builder status = hidden || subscriber.instance().id().isEmpty() ? null : subscriber.rolloutStatus(name, view).orElse(null);
+                if (status != null) {
+                    worst.merge(subscriber, status.build(), (before, next) -> HealthGate.isRunning(before) ? next : before);
+                    received.computeIfAbsent(subscriber, _ -> new BitSet()).set(i);
+                }
+            }
+        }
+        List<ReleaseSubscriber> found = new ArrayList<>();
+        worst.forEach((subscriber, status) -> found.add(ReleaseSubscriber.newBuilder()
+                .setStatus(status.toBuilder().setInstance(ConfigInstance.newBuilder().setId(subscriber.instance().id())).setHealth(health.of(subscriber)))
+                .setEntries(ByteString.copyFrom(Objects.requireNonNull(received.get(subscriber)).toByteArray()))
+                .build()));
+        return found;
     }
 
     /** Records an acknowledgement for the principal's subscribers with an instance id, and returns whether there are any. */

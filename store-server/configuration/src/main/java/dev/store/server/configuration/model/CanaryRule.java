@@ -10,6 +10,12 @@ import java.util.Set;
 
 /** Selects the instances of a canary release. An instance must match every part of the rule that is set. */
 public final class CanaryRule {
+    /** A rule without any part selects nothing. */
+    static final CanaryRule NO_INSTANCE = new CanaryRule("", "", ConfigGrayRule.getDefaultInstance());
+
+    /** Also selects the instances without an id, but not a read that is made for no instance. */
+    static final CanaryRule EVERY_INSTANCE = new CanaryRule("", "", ConfigGrayRule.getDefaultInstance());
+
     private final Set<String> instances;
     private final Map<String, String> labels;
     private final List<AddressRange> ranges;
@@ -28,6 +34,9 @@ public final class CanaryRule {
 
     /** Whether an instance gets the canary version. */
     public boolean selects(CanaryCandidate instance) {
+        if (instances.isEmpty() && labels.isEmpty() && ranges.isEmpty() && percent == 0) {
+            return equals(EVERY_INSTANCE) && (!instance.id().isEmpty() || instance.address() != null);
+        }
         return (instances.isEmpty() || instances.contains(instance.id()))
                 && labels.entrySet().stream()
                         .allMatch(wanted ->

@@ -1,5 +1,10 @@
 package dev.store.server.configuration.model;
 
+import dev.store.server.kernel.records.ConfigHeads;
+import dev.store.api.v1.ConfigReleaseChange;
+import dev.store.raft.v1.ConfigReleaseStepRecord;
+import java.util.HashMap;
+import java.util.stream.IntStream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.error.ErrorCode;
@@ -29,6 +34,9 @@ public final class ConfigKeyspaceReader {
     private final KeyspaceView view;
     /** The revision to read at; 0 means the view's revision. */
     private final long revision;
+
+    /** One read can ask for the rule of a release once for each of its entries. */
+    private final Map<StagedRelease.Id, CanaryRule> releaseRules = new HashMap<>();
 
     public ConfigKeyspaceReader(KeyspaceView view) {
         this(view, 0);
@@ -74,13 +82,33 @@ public final class ConfigKeyspaceReader {
         return row(name, key).map(row -> StoredHead.of(name.namespace(), key, row));
     }
 
-    /** The state of an entry that is not live. */
-    public EntryState deletedState(StoredHead head) {
-        EntryVersion deletion = findVersion(head.name(), head.record().getNewestVersion())
-                .map(version -> new EntryVersion(version, true))
-                .orElse(null);
-        return new EntryState(
-                head.name(), head.record(), head.revision(), deletion, null, null, 0, null, head.revision());
+    /** The state of an entry, without a compiled canary rule. */
+    public EntryState state(StoredHead head) {
+        EntryName name = head.name();
+        KeyRecord canary = head.record().getGrayVersion() == 0 ? null : row(name, name.key(RecordKind.CONFIG_GRAY)).orElseThrow();
+        return new EntryState(name, head.record(), head.revision(),
+                loaded(name, head.record().getNewestVersion()), loaded(name, head.record().getGrayVersion()),
+                canary == null ? null : parseGray(name, canary), canary == null ? 0 : canary.modRevision(), null, head.revision());
+    }
+
+    private @Nullable EntryVersion loaded(EntryName name, long number) {
+        return number == 0 ? null : findVersion(name, number).map(version -> new EntryVersion(version, true)).orElse(null);
+    }
+
+    public Optional<StagedRelease> release(String namespace, long id) {
+        return view.get(Scope.records(namespace).key(StagedRelease.key(id)), revision).map(row -> StagedRelease.of(namespace, row));
+    }
+
+    /** The changes of one step of a release; empty if that step has not been applied. */
+    public List<ConfigReleaseChange> changes(StagedRelease release, int step) {
+        return view.get(Scope.records(release.namespace()).key(StagedRelease.stepKey(release.value().getId(), step)), revision)
+                .map(row -> ConfigHeads.parse(ConfigReleaseStepRecord.parser(), row.value()).getChangesList())
+                .orElse(List.of());
+    }
+
+    /** The changes of all applied steps of a release. */
+    public List<ConfigReleaseChange> changes(StagedRelease release) {
+        return IntStream.range(0, release.value().getAppliedSteps()).boxed().flatMap(step -> changes(release, step).stream()).toList();
     }
 
     /** The oldest retained version. The head record has only a lower bound, because the retention job does not rewrite it. */
@@ -133,8 +161,12 @@ public final class ConfigKeyspaceReader {
             Optional<KeyRecord> row = row(name, name.key(RecordKind.CONFIG_GRAY));
             if (row.isPresent()) {
                 ConfigGrayRecord gray = parseGray(name, row.get());
-                if (name.canaryRule(gray.getRule()).selects(instance)) {
-                    return gray.getVersion();
+                CanaryRule rule = gray.getRelease() == 0
+                        ? name.canaryRule(gray.getRule())
+                        : releaseRules.computeIfAbsent(new StagedRelease.Id(name.namespace(), gray.getRelease()),
+                                id -> release(id.namespace(), id.number()).map(StagedRelease::rule).orElse(CanaryRule.NO_INSTANCE));
+                if (rule.selects(instance)) {
+                    return gray.getDeletion() ? 0 : gray.getVersion();
                 }
             }
         }

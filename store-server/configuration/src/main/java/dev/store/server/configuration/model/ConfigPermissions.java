@@ -1,5 +1,8 @@
 package dev.store.server.configuration.model;
 
+import dev.store.api.v1.ConfigDecideReleaseRequest;
+import dev.store.api.v1.ConfigRestoration;
+import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
@@ -68,9 +71,7 @@ public final class ConfigPermissions {
                 permissions.require(RequiredPermission.read(KIND, caller.namespace(), entry));
             });
 
-    /** The service leaves out the entries that the caller may not read. */
-    public static final MethodPermission<ConfigBrowseRequest> BROWSE =
-            MethodPermission.reads((permissions, caller, request) -> permissions.requireSome(KIND, caller.namespace()));
+    
 
     public static final MethodPermission<ConfigDeleteRequest> DELETE = MethodPermission.writeEach(
             KIND,
@@ -78,9 +79,9 @@ public final class ConfigPermissions {
                     .map(deletion -> entry(deletion.getKey()))
                     .toList());
 
-    /** The planner checks the permissions on the groups that it compares and on the changes that it finds. */
-    public static final MethodPermission<ConfigPlanRequest> PLAN =
-            MethodPermission.reads((permissions, caller, request) -> permissions.requireSome(KIND, caller.namespace()));
+    /** The stored release names the entries, so the service checks the permissions on them. */
+    public static final MethodPermission<ConfigDecideReleaseRequest> DECIDE_RELEASE = MethodPermission.<ConfigDecideReleaseRequest>writes(
+            (permissions, caller, request) -> permissions.requireSome(KIND, caller.namespace())).asAdminAction();
 
     /** A release can change schemas, so it is audited even where other writes are not. */
     public static final MethodPermission<ConfigApplyRequest> APPLY = MethodPermission.<ConfigApplyRequest>writes(
@@ -132,11 +133,15 @@ public final class ConfigPermissions {
 
     private ConfigPermissions() {}
 
+    /** For a call that finds its entries itself, and then checks the permissions on them or leaves some out. */
+    public static <Q> MethodPermission<Q> readsSome() {
+        return MethodPermission.reads((permissions, caller, request) -> permissions.requireSome(KIND, caller.namespace()));
+    }
+
     /** The permissions that the changes of a release need. */
     public static Stream<RequiredPermission> ofChanges(String namespace, ConfigApplyRequest release) {
-        Stream<ConfigKey> entries = Stream.concat(
-                release.getDraftsList().stream().map(ConfigDraft::getKey),
-                release.getDeletionsList().stream().map(ConfigDeletion::getKey));
+        Stream<ConfigKey> entries = Streams.concat(release.getDraftsList().stream().map(ConfigDraft::getKey),
+release.getRestorationsList().stream().map(ConfigRestoration::getKey), release.getDeletionsList().stream().map(ConfigDeletion::getKey));
         return Stream.concat(
                 entries.map(key -> RequiredPermission.write(KIND, namespace, entry(key))),
                 release.getSchemasList().stream()

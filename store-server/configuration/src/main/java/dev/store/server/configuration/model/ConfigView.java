@@ -44,8 +44,7 @@ public final class ConfigView implements RecordView {
             RecordKind.CONFIG,
             RecordKind.CONFIG_VERSION,
             RecordKind.CONFIG_GRAY,
-            RecordKind.CONFIG_SCHEMA,
-            RecordKind.CONFIG_POLICY);
+            RecordKind.CONFIG_SCHEMA, RecordKind.CONFIG_POLICY, RecordKind.CONFIG_RELEASE);
 
     /** Receives changes on the feed thread, while the view is locked. */
     public interface Listener {
@@ -63,6 +62,8 @@ public final class ConfigView implements RecordView {
         final NavigableMap<EntryName, ConfigPolicyRecord> policies = new ConcurrentSkipListMap<>();
         /** The entries with an active canary release. */
         final Set<EntryName> canaries = new ConcurrentSkipListSet<>();
+        final ActiveReleases releases = new ActiveReleases();
+
         /** The bytes of cached content. */
         long heldBytes;
         /** The part of {@code heldBytes} that is not shared with the previous state. */
@@ -96,6 +97,16 @@ public final class ConfigView implements RecordView {
     /** The entries with an active canary release, in order. */
     public Stream<EntryState> canaries() {
         return current.canaries.stream().map(this::entry).filter(Objects::nonNull);
+    }
+
+    /** The staged releases that have not finished. */
+    public ActiveReleases releases() {
+        return current.releases;
+    }
+
+    /** The entries whose canary version belongs to a staged release, in order. */
+    public List<EntryState> entriesOf(StagedRelease.Id release) {
+        return canaries().filter(state -> state.release() == release.number() && state.name().namespace().equals(release.namespace())).toList();
     }
 
     /** The entries after a name, in order, including those of later namespaces. */
@@ -152,6 +163,10 @@ public final class ConfigView implements RecordView {
 
     @Override
     public boolean needsMemory(String namespace, RecordKind kind, Put put) {
+        if (kind == RecordKind.CONFIG_RELEASE) {
+            // The canary releases of its entries are refused in its place.
+            return false;
+        }
         EntryName name = EntryName.of(namespace, put.getKey());
         return switch (kind) {
             case CONFIG -> entry(name) == null;
@@ -214,6 +229,7 @@ public final class ConfigView implements RecordView {
             case CONFIG_VERSION -> loadVersion(EntryName.of(namespace, key), RecordKey.number(key), present);
             case CONFIG_SCHEMA -> putSchema(loading, EntryName.of(namespace, key), present);
             case CONFIG_POLICY -> putPolicy(loading, EntryName.of(namespace, key), present);
+case CONFIG_RELEASE -> loading.releases.update(namespace, key, present);
             default -> {
                 // The record belongs to another module.
             }
@@ -271,6 +287,7 @@ public final class ConfigView implements RecordView {
 
     @Override
     public synchronized void loaded(long at) {
+        loading.canaries.forEach(name -> loading.entries.computeIfPresent(name, (_, state) -> loading.releases.withRule(state)));
         current = loading;
         loading = new State();
         revision = at;
@@ -287,6 +304,11 @@ public final class ConfigView implements RecordView {
         Map<EntryName, RecordChange> entries = new HashMap<>();
         Map<EntryName, RecordChange> grays = new HashMap<>();
         for (RecordChange change : changes) {
+            if (change.kind() == RecordKind.CONFIG_RELEASE) {
+                current.releases.update(change.namespace(), change.key(), change.current())
+                        .ifPresent(moved -> entriesOf(moved).forEach(state -> touched.add(state.name())));
+                continue;
+            }
             EntryName name = EntryName.of(change.namespace(), change.key());
             groupRevisions.changed(name, at);
             switch (change.kind()) {
@@ -323,7 +345,7 @@ public final class ConfigView implements RecordView {
         }
         List<EntryState> states = new ArrayList<>(touched.size());
         for (EntryName name : touched) {
-            EntryState after = changed(at, name, entries.get(name), grays.get(name), versions);
+            EntryState after = current.releases.withRule(changed(at, name, entries.get(name), grays.get(name), versions));
             EntryState before = after.isLive() ? current.entries.put(name, after) : current.entries.remove(name);
             if (after.canaryRecord() == null) {
                 current.canaries.remove(name);

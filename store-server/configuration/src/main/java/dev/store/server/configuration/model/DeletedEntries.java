@@ -35,6 +35,9 @@ public final class DeletedEntries {
                 .whenPresent(name.versionKey(oldest))
                 .delete(name.key(RecordKind.CONFIG))
                 .put(name.key(RecordKind.CONFIG_DELETED), summarize(stored, head, Math.max(oldest, firstKept)));
+        if (stored.row(name, name.key(RecordKind.CONFIG_USE)).isPresent()) {
+            command.delete(name.key(RecordKind.CONFIG_USE));
+        }
     }
 
     /** The archived record of an entry, with the totals of its versions from {@code firstKept} on. */

@@ -1,5 +1,6 @@
 package dev.store.server.configuration.model;
 
+import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGray;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
@@ -35,6 +36,20 @@ public record EntryState(
         return new EntryState(name, ConfigRecord.getDefaultInstance(), 0, null, null, null, 0, null, 0);
     }
 
+    /** The id of the staged release that the canary version belongs to; 0 if there is none. */
+    public long release() {
+        return canaryRecord == null ? 0 : canaryRecord.getRelease();
+    }
+
+    EntryState withRule(CanaryRule next) {
+        return new EntryState(name, record, modRevision, newest, canary, canaryRecord, canaryModRevision, next, revision);
+    }
+
+    /** The newest version, from which a draft may inherit metadata; null if the entry does not exist. */
+    public @Nullable ConfigEntry current() {
+        return newest != null && exists() ? newest.entry() : null;
+    }
+
     /** Whether any client can get the entry. Only such entries are in the view. */
     public boolean isLive() {
         return ConfigHeads.isLive(record);
@@ -55,7 +70,7 @@ public record EntryState(
                 .setKey(name.toKey())
                 .setVersion(canaryRecord.getVersion())
                 .setNewestVersion(newestNumber())
-                .setRule(canaryRecord.getRule())
+                .setRule(canaryRecord.getRule()).setRelease(canaryRecord.getRelease())
                 .setAutoAbort(canaryRecord.getAutoAbort())
                 .addAllRejectedBy(canaryRecord.getRejectedByList())
                 .addAllRejectionsFrom(canaryRecord.getRejectionsFromList())

@@ -50,12 +50,7 @@ public record EntryVersion(ConfigEntry entry, boolean cached) {
                 false);
     }
 
-    /** Returns a copy with the canary flag set or cleared. */
-    EntryVersion withCanary(boolean withCanary) {
-        return entry.getGray() == withCanary
-                ? this
-                : new EntryVersion(entry.toBuilder().setGray(withCanary).build(), cached);
-    }
+    
 
     public static EntryVersion read(EntryName name, long number, KeyRecord row) {
         ConfigVersionRecord record;
@@ -99,6 +94,9 @@ public record EntryVersion(ConfigEntry entry, boolean cached) {
         }
         if (record.hasOrigin()) {
             entry.setOrigin(record.getOrigin());
+        }
+        if (record.hasStages()) {
+            entry.setRelease(record.getRelease()).setStages(record.getStages());
         }
         entry.addAllCanarySteps(record.getCanaryStepsList());
         if (entry.getCanaryStepsCount() > 0) {
@@ -160,6 +158,12 @@ public record EntryVersion(ConfigEntry entry, boolean cached) {
                 .setGray(entry.getGray());
         if (entry.hasReview()) {
             record.setReview(entry.getReview());
+        }
+        if (entry.hasOrigin()) {
+            record.setOrigin(entry.getOrigin());
+        }
+        if (entry.hasStages()) {
+            record.setRelease(entry.getRelease()).setStages(entry.getStages());
         }
         for (Map.Entry<String, String> label : new TreeMap<>(entry.getLabelsMap()).entrySet()) {
             record.addLabels(ConfigLabel.newBuilder().setName(label.getKey()).setValue(label.getValue()));

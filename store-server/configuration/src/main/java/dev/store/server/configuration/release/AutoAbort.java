@@ -55,10 +55,13 @@ public final class AutoAbort {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[\\w.@-]++/");
     private static final int MAX_LISTED = 10;
 
+    /** Follows the name of an instance in place of its error. */
+    public static final String WITHHELD = "; its error could quote a secret and is not kept";
+
     private record Release(EntryName name, long version) {}
 
     private final ConfigContext context;
-    private final CanaryChanges canaries;
+    
     private volatile boolean stopped;
 
     /** Guarded by this. Each job has exactly one step in flight or scheduled. */
@@ -66,7 +69,7 @@ public final class AutoAbort {
 
     public AutoAbort(ConfigContext context) {
         this.context = context;
-        this.canaries = new CanaryChanges(context);
+        
     }
 
     /**
@@ -82,7 +85,7 @@ public final class AutoAbort {
         EntryVersion selected = state == null ? null : state.versionFor(instance);
         if (state == null
                 || selected == null
-                || selected.number() != version
+                || state.release() != 0 || selected.number() != version
                 || record(state).getRejectedByList().contains(who)) {
             return;
         }
@@ -275,7 +278,7 @@ public final class AutoAbort {
             // Like every change of a canary release, this rewrites the entry record, so that concurrent changes
             // conflict.
             RecordCommand command = RecordCommand.by(caller);
-            PublishValidator.requireUnchanged(command, release.name, state);
+            command.whenModifiedAt(release.name.key(RecordKind.CONFIG), state.modRevision());
             command.put(release.name.key(RecordKind.CONFIG), state.record());
             command.put(
                     release.name.key(RecordKind.CONFIG_GRAY),
@@ -289,19 +292,8 @@ public final class AutoAbort {
 
         private CompletableFuture<Boolean> abort(ConfigGray canary) {
             Caller once = caller.with(operation);
-            return reason(canary)
-                    .thenCompose(reason -> context.txnRunner()
-                            .run(
-                                    once,
-                                    canaries.abort(
-                                            once,
-                                            release.name,
-                                            ConfigEndGrayRequest.newBuilder()
-                                                    .setExpectedVersion(release.version)
-                                                    .setComment(ConfigRequests.sanitize(reason))
-                                                    .build(),
-                                            // The release has asked for this abort, so nothing enforces this check.
-                                            new HarmCheck(List.of(), false))))
+            ChangeSet abort = ChangeSet.agreed(List.of(new Edit.EndCanary(release.name, false, release.version)), "", ConfigRequests.sanitize(reason(canary)));
+return context.txnRunner().run(once, new ChangeSetWrite(context, once, abort, Clearance.NONE))
                     .thenApply(response -> {
                         LOG.info(
                                 "Aborted the canary release of {} version {} in namespace {}, because subscribers rejected it",
@@ -313,22 +305,16 @@ public final class AutoAbort {
                                         caller,
                                         ConfigGrpc.getAbortGrayMethod().getFullMethodName(),
                                         canary,
-                                        response.getHeader().getRevision());
+                                        response.header().getRevision());
                         finish();
                         return true;
                     });
         }
 
-        private CompletableFuture<String> reason(ConfigGray canary) {
+        private String reason(ConfigGray canary) {
             String count = canary.getRejectedByCount() == 1 ? "" : canary.getRejectedByCount() + " instances, such as ";
-            String withheld = "rejected by " + count + canary.getRejectedBy(0)
-                    + "; its error could quote a secret and is not kept";
             EntryState state = active(release);
-            return state == null
-                    ? CompletableFuture.completedFuture(withheld)
-                    : canaries.content(state)
-                            .thenApply(version ->
-                                    mayHoldSecret(version) ? withheld : "rejected by " + count + firstFailure);
+            return "rejected by " + count + (state == null || mayHoldSecret(state) ? canary.getRejectedBy(0) + WITHHELD : firstFailure);
         }
 
         private void finish() {
@@ -339,8 +325,8 @@ public final class AutoAbort {
     }
 
     /** An error message often quotes a value, and a placeholder can bring in the value of a secret entry. */
-    private static boolean mayHoldSecret(ConfigEntry version) {
-        return version.getSecret()
-                || PLACEHOLDER.matcher(version.getContent().toStringUtf8()).find();
+    public static boolean mayHoldSecret(EntryState state) {
+        EntryVersion canary = state.canary();
+        return canary == null || !canary.cached() || canary.entry().getSecret() || PLACEHOLDER.matcher(canary.entry().getContent().toStringUtf8()).find();
     }
 }

@@ -43,8 +43,11 @@ public interface Clearance {
     @Nullable
     Stamp admit(List<EntryName> ruled);
 
-    /** If the write copies versions from another region: each with its origin, and its author, comment and review there. */
-    default Map<EntryName, ConfigEntry> originals() {
-        return Map.of();
+    /** Whether the caller approves another principal's request. */
+    default boolean isApproval() {
+        return false;
     }
+
+    /** Called when the admitted write has been committed. */
+    default void committed(long revision) {}
 }

@@ -29,9 +29,9 @@ public final class CopiedGroups {
         return regions.home(name.namespace(), name.group()).isPresent();
     }
 
-    public void requireWritable(Caller caller, EntryName name) {
+    void requireWritable(EntryName name) {
         String home = regions.home(name.namespace(), name.group()).orElse(null);
-        if (home != null && !RegionNames.isLink(caller)) {
+        if (home != null ) {
             throw new StoreException(
                     ErrorCode.READ_ONLY_COPY,
                     "group " + name.group() + " of namespace " + name.namespace() + " is a copy from region " + home
@@ -41,23 +41,5 @@ public final class CopiedGroups {
         }
     }
 
-    /** Looks at the records that a transaction writes, so a new kind of write is covered without any code. */
-    public void requireWritable(Caller caller, RecordCommand planned) {
-        if (regions.imports(caller.namespace()).isEmpty()) {
-            return;
-        }
-        Command command = planned.build();
-        ByteString retention = RecordKey.of(RecordKind.CONFIG_POLICY);
-        command.getTxn().getThenList().stream()
-                .filter(operation -> !command.getPurge() && ApprovalCheck.writesConfiguration(operation))
-                .map(ApprovalCheck::writtenKey)
-                .filter(key -> !key.startsWith(retention))
-                .forEach(key -> requireWritable(caller, EntryName.of(caller.namespace(), key)));
-    }
-
-    /** Also makes the transaction fail if an import has changed after the revision that the views had reached. */
-    void guard(Caller caller, RecordCommand planned, long revision) {
-        requireWritable(caller, planned);
-        planned.whenNonePutAfter(RecordKey.of(RecordKind.REGION_IMPORT), revision);
-    }
+    
 }

@@ -33,6 +33,16 @@ public final class DraftFormats {
                 : draft;
     }
 
+    /** Copies the labels and the description that a draft keeps from the current version, which is null if there is none. */
+    public static void keepMetadata(ConfigDraft draft, @Nullable ConfigEntry current, ConfigEntry.Builder next) {
+        if (current != null && (draft.getKeepMetadata() || draft.getKeepLabels())) {
+            next.clearLabels().putAllLabels(current.getLabelsMap());
+        }
+        if (current != null && (draft.getKeepMetadata() || draft.getKeepDescription())) {
+            next.setDescription(current.getDescription());
+        }
+    }
+
     /** The format that the content is parsed in. */
     public static ConfigType wanted(ConfigDraft draft) {
         return isGuess(draft) ? draft.getGuessedType() : draft.getType();

@@ -1,26 +1,18 @@
 package dev.store.server.configuration.release;
 
-import com.google.protobuf.ByteString;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
-import dev.store.api.v1.TxnOp;
-import dev.store.raft.Caller;
-import dev.store.raft.keyspace.RecordKey;
-import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
+import java.util.concurrent.CompletableFuture;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.DeletedEntries;
 import dev.store.server.configuration.model.EntryName;
-import dev.store.server.kernel.records.ConfigHeads;
-import dev.store.server.kernel.records.RecordCommand;
-import dev.store.server.kernel.records.Records;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import dev.store.server.configuration.model.LocalRead;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-
+import dev.store.server.kernel.records.RecordCommand;
+import dev.store.server.kernel.records.Records;
+import java.util.concurrent.TimeUnit;
 /**
  * {@linkplain DeletedEntries Archives} the entries that a write has deleted, so that their quota is free when the client gets the
  * response. If that fails, the write has still succeeded, and the retention job archives them.
@@ -31,52 +23,41 @@ final class EntryArchiver {
 
     private EntryArchiver() {}
 
-    /** Completes with the result of the write, and never fails. */
-    static CompletableFuture<CommandResult> after(Records records, Command write, CommandResult result) {
-        Caller job = DeletedEntries.JOB.in(write.getNamespace());
-        List<EntryName> deleted = write.getTxn().getThenList().stream()
-                .filter(EntryArchiver::affectsArchive)
-                .map(op -> EntryName.of(job.namespace(), key(op)))
-                .distinct()
-                .toList();
-        if (deleted.isEmpty() || !result.getTxn().getSucceeded()) {
-            return CompletableFuture.completedFuture(result);
+    /** The future never fails. */
+    static CompletableFuture<Boolean> after(ConfigContext context, List<Effect> effects, long revision) {
+        List<EntryName> deleted = effects.stream().filter(EntryArchiver::affectsArchive).map(Effect::name).distinct().toList();
+        if (deleted.isEmpty()) {
+            return CompletableFuture.completedFuture(true);
         }
-        ReadOptions applied = ReadOptions.newBuilder()
-                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-                .setAtLeastRevision(result.getRevision())
-                .build();
-        return CompletableFuture.completedFuture(applied)
-                .thenCompose(options ->
-                        records.reads().large(options, view -> plan(job, new ConfigKeyspaceReader(view), deleted)))
+        Records records = context.records();
+        return CompletableFuture.completedFuture(LocalRead.at(revision))
+                .thenCompose(applied -> records.reads().large(applied, view -> plan(new ConfigKeyspaceReader(view), deleted)))
                 .thenCompose(archiving -> archiving.getTxn().getThenCount() == 0
-                        ? CompletableFuture.completedFuture(result)
+                        ? CompletableFuture.completedFuture(CommandResult.getDefaultInstance())
                         : records.commitAndAwaitViews(archiving))
                 .handle((archived, failure) -> {
                     if (failure != null) {
                         LOG.debug("could not archive deleted entries: {}", failure.toString());
                     }
-                    return result;
+                    return true;
                 })
-                .completeOnTimeout(result, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+                .completeOnTimeout(false, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private static boolean affectsArchive(TxnOp op) {
-        return key(op).startsWith(RecordKey.of(RecordKind.CONFIG))
-                ? ConfigHeads.parse(op.getPut().getValue()).getExpires()
-                : DeletedEntries.ATTACHMENTS.stream().map(RecordKey::of).anyMatch(key(op)::startsWith);
+    private static boolean affectsArchive(Effect effect) {
+        return switch (effect) {
+            case Effect.Version made -> made.version().getDeleted();
+            case Effect.Step step -> step.version().getDeleted() || !step.before().exists();
+            case Effect.Schema _, Effect.Retention _ -> true;
+            case Effect.None _, Effect.Purged _ -> false;
+        };
     }
 
-    private static ByteString key(TxnOp op) {
-        return op.hasPut() ? op.getPut().getKey() : op.getDelete().getKeys().getKey();
-    }
-
-    private static Command plan(Caller job, ConfigKeyspaceReader stored, List<EntryName> deleted) {
-        RecordCommand command = RecordCommand.by(job);
+    private static Command plan(ConfigKeyspaceReader stored, List<EntryName> deleted) {
+        RecordCommand command = RecordCommand.by(DeletedEntries.JOB.in(deleted.getFirst().namespace()));
         for (EntryName name : deleted) {
             stored.head(name)
-                    // A deletion that an old version has stored does not expire until the retention sweep has marked
-                    // it.
+                    // A deletion that an old version has stored does not expire until the retention sweep has marked it.
                     .filter(head -> head.archived() != null || head.record().getExpires())
                     .filter(head -> DeletedEntries.needsArchiving(stored, head))
                     .ifPresent(head -> DeletedEntries.archive(command, stored, head, 0));

@@ -1,5 +1,6 @@
 package dev.store.server.configuration.release;
 
+import dev.store.server.configuration.model.EntryState;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
@@ -40,7 +41,8 @@ final class EntryPublisher implements Publisher {
     @Override
     public Map<String, String> labels(String namespace, String group, String name) {
         consultedGroups.add(group);
-        ConfigEntry newest = Publication.kept(view.entry(new EntryName(namespace, group, name)));
+        EntryState state = view.entry(new EntryName(namespace, group, name));
+ConfigEntry newest = state == null ? null : state.current();
         return newest == null ? Map.of() : newest.getLabelsMap();
     }
 

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Collects the {@linkplain Harm harms} of one attempt of a write, and refuses those that its request does not allow. One refusal names
- * them all, so that the caller decides once. Thread-safe.
+ * them all, so that the caller decides once. 
  */
 public final class HarmCheck {
     private static final Logger LOG = LoggerFactory.getLogger(HarmCheck.class);
@@ -38,7 +38,7 @@ public final class HarmCheck {
     private final Set<String> allowed;
     private final boolean approval;
 
-    /** The descriptions of each harm of the latest attempt, which is the one that takes effect. Guarded by this. */
+    /** The descriptions of each harm. */
     private final Map<Harm, Set<String>> found = new EnumMap<>(Harm.class);
 
     /**
@@ -46,22 +46,23 @@ public final class HarmCheck {
      * @param approval whether the caller approves another principal's request
      */
     public HarmCheck(Collection<String> allow, boolean approval) {
-        this.allowed = Set.copyOf(allow);
+        this.allowed = Set.copyOf(validated(allow));
         this.approval = approval;
-        for (String id : allowed) {
+    }
+
+    static Collection<String> validated(Collection<String> ids) {
+        for (String id : ids) {
             if (!Harm.ids().contains(id)) {
                 throw ConfigRequests.invalid("allow", id, "one of " + String.join(", ", Harm.ids()));
             }
         }
+        return ids;
     }
 
-    /** Starts an attempt. */
-    synchronized void reset() {
-        found.clear();
-    }
+    
 
     /** Records a harm, unless there are no descriptions. */
-    public synchronized HarmCheck add(Harm harm, List<String> descriptions) {
+    public HarmCheck add(Harm harm, List<String> descriptions) {
         if (!descriptions.isEmpty()) {
             found.computeIfAbsent(harm, _ -> new LinkedHashSet<>()).addAll(descriptions);
         }
@@ -92,7 +93,7 @@ public final class HarmCheck {
     }
 
     /** Fails if the attempt does a harm that the request does not allow. */
-    public synchronized void enforce() {
+    public void enforce() {
         List<Harm> refused = found.keySet().stream()
                 .filter(harm -> !allowed.contains(harm.id()))
                 .toList();
@@ -110,7 +111,7 @@ public final class HarmCheck {
                 null);
     }
 
-    private synchronized String describe(Harm harm, int harms) {
+    private String describe(Harm harm, int harms) {
         String text = (harm == Harm.BROKEN_REFERENCES ? "the change would break references: " : "")
                 + String.join("; ", shortened(List.copyOf(found.getOrDefault(harm, Set.of()))));
         int limit = MAX_CHARACTERS / harms;
@@ -118,27 +119,16 @@ public final class HarmCheck {
     }
 
     /** The descriptions that quote no content and do not depend on the caller's permissions, so that anyone may see them. */
-    synchronized List<String> warnings() {
+    List<String> warnings() {
         return Stream.of(Harm.LOST_PROTECTION, Harm.EMPTY_CONTENT, Harm.REJECTED_VERSION)
                 .flatMap(harm -> found.getOrDefault(harm, Set.of()).stream())
                 .toList();
     }
 
-    /** Audits a committed write whose request allows a harm. */
-    void committed(
-            ConfigContext context, Caller caller, MethodDescriptor<?, ?> method, Message request, long revision) {
-        log(caller);
-        if (!allowed.isEmpty()) {
-            // The write of a change request may leave its namespace empty.
-            Message named = request.toBuilder()
-                    .setField(request.getDescriptorForType().findFieldByName("namespace"), caller.namespace())
-                    .build();
-            context.authorizer().recordAdminAction(caller, method.getFullMethodName(), named, revision);
-        }
-    }
+    
 
     /** Logs the protection that a committed write has removed, because the audit log may be off. */
-    synchronized void log(Caller caller) {
+    void log(Caller caller) {
         found.getOrDefault(Harm.LOST_PROTECTION, Set.of())
                 .forEach(lost -> LOG.warn(
                         "protection removed: namespace={} principal={}: {}",

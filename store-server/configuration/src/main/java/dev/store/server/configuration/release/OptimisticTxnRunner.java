@@ -1,5 +1,6 @@
 package dev.store.server.configuration.release;
 
+import dev.store.server.configuration.model.LocalRead;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadConsistency;
@@ -29,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first plan uses this member's in-memory view, which may be stale. The view is refreshed only if that plan
  * fails or changes nothing, so the usual write needs no extra round trip.
- *
- * <p>Every write of configuration runs here, and so passes the {@link ApprovalCheck} and the check for {@link CopiedGroups}.
+ 
  */
 public final class OptimisticTxnRunner {
     private static final int MAX_ATTEMPTS = 100;
@@ -38,9 +38,7 @@ public final class OptimisticTxnRunner {
     private static final int FIRST_PAUSE = 4;
 
     private static final int LONGEST_PAUSE_MILLIS = 60;
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
+    
 
     /**
      * The outcome of planning one attempt.
@@ -67,75 +65,50 @@ public final class OptimisticTxnRunner {
         /** Builds the response from the result alone, because an idempotent retry gets the stored result. */
         T response(CommandResult result);
 
-        /** The warnings about the versions that have been planned. */
-        default Set<String> warnings() {
-            return Set.of();
-        }
-
-        /** Describes the harms of the latest plan that its request allows, as far as every reader of the entries may know them. */
-        default List<String> allowedHarms() {
-            return List.of();
-        }
-
-        /** The warnings about the references of the latest plan. Only its caller may see them. */
-        default List<String> referenceWarnings() {
-            return List.of();
+        /** Runs after the commit, and delays the response. It must not fail. */
+        default CompletableFuture<?> committed(CommandResult result) {
+            return CompletableFuture.completedFuture(result);
         }
     }
 
     private final Records records;
-    private final References references;
 
-    private final CopiedGroups copies;
-
-    public OptimisticTxnRunner(Records records, References references, CopiedGroups copies) {
-        this.copies = copies;
-        this.references = references;
+    public OptimisticTxnRunner(Records records) {
         this.records = records;
     }
 
     /** Runs a write on behalf of a caller. It completes once this member's views, which also feed xDS, include the write. */
     public <T> CompletableFuture<T> run(Caller caller, Change<T> change) {
-        return run(caller, change, Clearance.NONE);
-    }
-
-    /** Runs a write that an approval or an override may let pass an approval rule. */
-    public <T> CompletableFuture<T> run(Caller caller, Change<T> change, Clearance clearance) {
+        
         return OptimisticRetry.run(
                 MAX_ATTEMPTS,
-                new Run<>(caller, change, clearance)::attempt,
+                new Run<>(caller, change)::attempt,
                 () -> new StoreException(
                         ErrorCode.OVERLOADED,
                         "attempts: " + MAX_ATTEMPTS
                                 + " (expected: fewer concurrent writes to the same entries; try again)"));
     }
 
-    /** Completes when this member's views show a revision, or when the wait for that has timed out. */
-    public CompletableFuture<Boolean> awaitViews(long revision) {
-        return records.fresh(LOCAL.toBuilder().setAtLeastRevision(revision).build())
-                .handle((shown, failure) -> failure == null);
-    }
+    
 
     private final class Run<T> {
         private final Caller caller;
         private final Change<T> change;
-        private final Clearance clearance;
+        
         /** The revision of the last conflict, which the next attempt waits for. */
         private volatile long conflictRevision;
 
-        Run(Caller caller, Change<T> change, Clearance clearance) {
-            this.clearance = clearance;
+        Run(Caller caller, Change<T> change) {
             this.caller = caller;
             this.change = change;
         }
 
         CompletableFuture<Optional<T>> attempt(int number) {
             if (number == 1) {
-                return attempt(false, LOCAL);
+                return attempt(false, LocalRead.NOW);
             }
-            ReadOptions caughtUp =
-                    LOCAL.toBuilder().setAtLeastRevision(conflictRevision).build();
-            return pause(number - 1).thenCompose(done -> attempt(true, caughtUp));
+            
+            return pause(number - 1).thenCompose(done -> attempt(true, LocalRead.at(conflictRevision)));
         }
 
         /**
@@ -173,9 +146,10 @@ public final class OptimisticTxnRunner {
             } catch (StoreException e) {
                 return CompletableFuture.completedFuture(new Planned<>(null, null, e));
             }
-            return plan.thenCompose(made -> checked(made, revision)).handle((made, failure) -> {
-                if (failure == null) {
-                    return made;
+            return plan.handle((made, failure) -> {
+if (failure == null) {
+RecordCommand command = made.command();
+return new Planned<>(command == null ? null : command.build(), made.unchanged(), null);
                 }
                 Throwable cause = failure instanceof CompletionException && failure.getCause() != null
                         ? failure.getCause()
@@ -187,25 +161,15 @@ public final class OptimisticTxnRunner {
             });
         }
 
-        private CompletableFuture<Planned<T>> checked(Plan<T> plan, long revision) {
-            RecordCommand command = plan.command();
-            if (command != null) {
-                copies.guard(caller, command, revision);
-            }
-            return command == null
-                    ? CompletableFuture.completedFuture(new Planned<>(null, plan.unchanged(), null))
-                    : new ApprovalCheck(caller, command, clearance)
-                            .run(records, references)
-                            .thenApply(allowed -> new Planned<>(allowed, null, null));
-        }
+        
 
         private CompletableFuture<Optional<T>> propose(Command command) {
-            return records.commitAndAwaitViews(command)
-                    .thenCompose(result -> EntryArchiver.after(records, command, result))
-                    .thenApply(result -> {
-                        conflictRevision = result.getRevision();
-                        return result.getTxn().getSucceeded() ? Optional.of(change.response(result)) : Optional.empty();
-                    });
+            return records.commitAndAwaitViews(command).thenCompose(result -> {
+conflictRevision = result.getRevision();
+return result.getTxn().getSucceeded()
+    ? change.committed(result).thenApply(done -> Optional.of(change.response(result)))
+    : CompletableFuture.completedFuture(Optional.empty());
+});
         }
 
         private CompletableFuture<Boolean> pause(int number) {

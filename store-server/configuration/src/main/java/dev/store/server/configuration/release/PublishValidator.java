@@ -1,5 +1,6 @@
 package dev.store.server.configuration.release;
 
+import java.util.function.Function;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -38,10 +39,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
-/** Validates a new version of an entry before publication, and selects the old versions that retention deletes. */
+/** Validates the content of a new version: its format, its schemas, and the rule of its group. */
 public final class PublishValidator {
-    /** One write deletes at most this many old versions, so that it stays small after the retention was shortened. */
-    private static final int MAX_DELETED_VERSIONS = 100;
+    
 
     private final ConfigView view;
     private final Authorizer authorizer;
@@ -56,33 +56,7 @@ public final class PublishValidator {
         this.rules = rules.stream().collect(Collectors.toUnmodifiableMap(ContentRule::group, rule -> rule));
     }
 
-    /** Fails unless the newest version is the expected one. Null accepts any version. */
-    static void requireVersion(EntryName name, @Nullable EntryState state, @Nullable Long expected) {
-        long actual = state == null ? 0 : state.newestNumber();
-        if (expected != null && expected != actual) {
-            throw new StoreException(
-                    ErrorCode.VERSION_CONFLICT,
-                    "version of " + name + ": " + (actual == 0 ? "0, the entry does not exist" : actual)
-                            + " (expected: " + expected + ")",
-                    Map.of(
-                            "entry", name.toString(),
-                            "expected", String.valueOf(expected),
-                            "actual", String.valueOf(actual)),
-                    null);
-        }
-    }
-
-    /** Fails if the entry has an active canary release, which blocks changes to the newest version. */
-    static void requireNoCanary(EntryName name, @Nullable EntryState state) {
-        if (state != null && state.record().getGrayVersion() != 0) {
-            throw new StoreException(
-                    ErrorCode.GRAY_ACTIVE,
-                    "entry: " + name + " has an active canary release, version "
-                            + state.record().getGrayVersion() + " (expected: none; promote or abort it first)",
-                    Map.of("gray_version", String.valueOf(state.record().getGrayVersion())),
-                    null);
-        }
-    }
+    
 
     /** Whether validating the content may take too long to run on an event loop. */
     boolean isExpensive(EntryName name, ConfigType type, ByteString content) {
@@ -104,12 +78,12 @@ public final class PublishValidator {
      * @return a description of how Spring reads the content differently from the schema, if it does
      */
     Optional<String> content(EntryName name, ConfigType type, ByteString content) {
-        return content(name, type, content, AssumedSchemas.NONE);
+        return content(name, type, content, view::schema);
     }
 
-    Optional<String> content(EntryName name, ConfigType type, ByteString content, AssumedSchemas assumed) {
-        AttachedSchema own = assumed.schema(view, name);
-        AttachedSchema group = assumed.schema(view, name.wholeGroup());
+    Optional<String> content(EntryName name, ConfigType type, ByteString content, Function<EntryName, @Nullable AttachedSchema> schemas) {
+        AttachedSchema own = schemas.apply(name);
+        AttachedSchema group = schemas.apply(name.wholeGroup());
         ContentRule rule = rules.get(name.group());
         if (own == null && group == null && rule == null) {
             ContentParser.check(name, type, content);
@@ -141,9 +115,9 @@ public final class PublishValidator {
     }
 
     /** Like the other overload, for a version whose errors must not quote it if it is secret. */
-    Optional<String> content(EntryName name, ConfigEntry version, AssumedSchemas assumed) {
+    Optional<String> content(EntryName name, ConfigEntry version, Function<EntryName, @Nullable AttachedSchema> schemas) {
         try {
-            return content(name, ConfigTypes.of(version), version.getContent(), assumed)
+            return content(name, ConfigTypes.of(version), version.getContent(), schemas)
                     .map(difference -> version.getSecret() ? SecretDrafts.SPRING_DIFFERENCE : difference);
         } catch (StoreException e) {
             boolean quotes = e.code() == ErrorCode.CONTENT_MALFORMED || e.code() == ErrorCode.SCHEMA_VIOLATED;
@@ -233,48 +207,5 @@ public final class PublishValidator {
         return new ContentRule.Draft(name.name(), version.getType(), version.getContent());
     }
 
-    /**
-     * Makes the command conditional on no schema having been attached in these groups since a revision. A new schema
-     * could reject the validated content.
-     */
-    static void requireNoNewSchema(RecordCommand command, Iterable<EntryName> names, long revision) {
-        Set<EntryName> groups = new TreeSet<>();
-        names.forEach(name -> groups.add(name.wholeGroup()));
-        groups.forEach(group -> command.whenNonePutAfter(group.groupPrefix(RecordKind.CONFIG_SCHEMA), revision));
-    }
-
-    /** Makes the command conditional on the entry being unchanged since this state. */
-    static void requireUnchanged(RecordCommand command, EntryName name, @Nullable EntryState state) {
-        command.whenModifiedAt(name.key(RecordKind.CONFIG), state == null ? 0 : state.modRevision());
-    }
-
-    /**
-     * Returns the oldest version to keep after a new version is added.
-     *
-     * @param youngEnough the oldest version within the maximum age; 1 if all are
-     * @param next the number of the new version
-     * @param spare a version that must be kept; 0 if there is none
-     */
-    long firstKept(EntryName name, @Nullable EntryState state, long youngEnough, long next, long spare) {
-        ConfigPolicyRecord policy = view.policy(name);
-        int versions = policy == null || policy.getMaxVersions() == 0
-                ? Limits.CONFIG_VERSIONS_DEFAULT
-                : policy.getMaxVersions();
-        long before = state == null ? 1 : Math.max(1, state.record().getFirstKept());
-        VersionNumbers numbers = VersionNumbers.with(state, next);
-        long first = Math.max(numbers.before(next, versions - 1), youngEnough);
-        first = Math.min(first, Math.min(next, numbers.atOrAfter(before + MAX_DELETED_VERSIONS)));
-        if (spare > 0) {
-            first = Math.min(first, spare);
-        }
-        return Math.max(before, first);
-    }
-
-    /** Deletes the versions before {@code firstKept}. */
-    static void deleteOldVersions(RecordCommand command, EntryName name, @Nullable EntryState state, long firstKept) {
-        long before = state == null ? 1 : Math.max(1, state.record().getFirstKept());
-        if (firstKept > before) {
-            command.deleteBetween(name.versionKey(before), name.versionKey(firstKept));
-        }
-    }
+    
 }

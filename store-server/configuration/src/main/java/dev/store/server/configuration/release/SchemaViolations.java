@@ -1,5 +1,6 @@
 package dev.store.server.configuration.release;
 
+import dev.store.raft.keyspace.RecordKind;
 import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -33,27 +34,35 @@ final class SchemaViolations {
     private final ConfigKeyspaceReader stored;
     private final JsonSchema schema;
     private final Set<String> warnings;
-    private final HarmCheck harms;
+    private final Attempt attempt;
+private final Edit.Attach edit;
     private final List<ConfigViolation> violations = new ArrayList<>();
 
-    /** @param warnings receives the entries that were not checked, or that Spring reads differently */
-    SchemaViolations(
-            ConfigContext context,
-            Caller caller,
-            ConfigKeyspaceReader stored,
-            JsonSchema schema,
-            Set<String> warnings,
-            HarmCheck harms) {
-        this.harms = harms;
-        this.context = context;
-        this.caller = caller;
-        this.stored = stored;
-        this.schema = schema;
-        this.warnings = warnings;
+    /** Compiles the schema, and fails if it is malformed. */
+    SchemaViolations(Attempt attempt, Edit.Attach edit) {
+        this.attempt = attempt;
+        this.edit = edit;
+        this.context = attempt.context;
+        this.caller = attempt.caller;
+        this.stored = attempt.stored;
+        this.warnings = attempt.warnings;
+        try {
+            this.schema = JsonSchema.compile(edit.schema());
+        } catch (StoreException e) {
+            throw isPlanned() ? new StoreException(e.code(), "schema of " + edit.name() + ": " + e.getMessage(), e.details(), e) : e;
+        }
     }
 
-    /** Checks the newest and canary versions of an entry or a group, except for the entries that change together with the schema. */
-    List<ConfigViolation> of(EntryName target, Set<EntryName> replaced) {
+    private boolean isPlanned() {
+        return attempt.changes.has(ChangeSet.Option.PLANNED);
+    }
+
+    /**
+     * Checks the newest and canary versions of the schema's entries, except for those that change together with it. Fails on a violation
+     * unless the schema is forced, and makes the write conditional on those entries.
+     */
+    List<ConfigViolation> among(Set<EntryName> replaced) {
+        EntryName target = edit.name();
         BiPredicate<EntryName, ConfigRecord> check = (name, record) -> {
             if (!replaced.contains(name)) {
                 checkEntry(name, record);
@@ -67,6 +76,11 @@ final class SchemaViolations {
                     .filter(record -> !replaced.contains(target))
                     .ifPresent(record -> checkEntry(target, record));
         }
+        if (!violations.isEmpty() && !edit.forced()) {
+            throw refusal(isPlanned() ? "content that satisfies the new schema of " + target
+                    : "existing content that satisfies the schema; use a dry run to list all violations, or force to attach it anyway");
+        }
+        attempt.command.whenNonePutAfter(target.name().isEmpty() ? target.groupPrefix(RecordKind.CONFIG) : target.key(RecordKind.CONFIG), stored.revision());
         return violations;
     }
 
@@ -76,13 +90,16 @@ final class SchemaViolations {
                 continue;
             }
             ConfigEntry entry = stored.version(name, number);
+if (entry.getDeleted()) {
+continue;
+}
             // Whether a schema accepts a secret tells something about its content.
             if (!entry.getSecret() || context.secrets().mayReveal(caller, name)) {
                 validate(name, context.secrets().reveal(caller, SET, stored, name, entry));
             } else {
                 String unchecked =
                         name + ": not checked against the schema, because it is secret and you may not reveal it";
-                harms.add(Harm.UNCHECKED, List.of(unchecked));
+                attempt.harms.add(Harm.UNCHECKED, List.of(unchecked));
                 if (warnings.size() < MAX_VIOLATIONS) {
                     warnings.add(unchecked);
                 }
@@ -118,7 +135,7 @@ final class SchemaViolations {
         }
     }
 
-    static StoreException refusal(List<ConfigViolation> violations, String expected) {
+    private StoreException refusal(String expected) {
         ConfigViolation first = violations.get(0);
         String more = violations.size() > 1 ? ", and " + (violations.size() - 1) + " more" : "";
         return new StoreException(

@@ -1,5 +1,6 @@
 package dev.store.server.configuration.release;
 
+import dev.store.server.configuration.model.EntryState;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.keyspace.KeyRecord;
@@ -24,39 +25,22 @@ import java.util.function.Predicate;
  */
 public final class VersionExpiry {
     private static final int MAX_SCANNED = 100;
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
+    
 
     private final ConfigView view;
-    private final Reads reads;
+    
     private final RecordAge ages;
 
-    public VersionExpiry(ConfigView view, Reads reads, RecordAge ages) {
+    public VersionExpiry(ConfigView view, RecordAge ages) {
         this.view = view;
-        this.reads = reads;
+        
         this.ages = ages;
     }
 
-    /** Returns the oldest version to keep, for each entry whose retention has a maximum age. */
-    CompletableFuture<Map<EntryName, Long>> oldestToKeep(List<EntryName> names) {
-        Map<EntryName, Long> maxAges = new HashMap<>();
-        for (EntryName name : names) {
-            ConfigPolicyRecord policy = view.policy(name);
-            if (policy != null && policy.getMaxAgeMs() > 0) {
-                maxAges.put(name, policy.getMaxAgeMs());
-            }
-        }
-        if (maxAges.isEmpty()) {
-            return CompletableFuture.completedFuture(Map.of());
-        }
-        return reads.large(LOCAL, keyspace -> {
-            ConfigKeyspaceReader stored = new ConfigKeyspaceReader(keyspace);
-            Map<EntryName, Long> young = new HashMap<>();
-            maxAges.forEach((name, maxAgeMs) -> stored.find(name)
-                    .ifPresent(record -> young.put(name, firstYoung(stored, name, record, ages, maxAgeMs))));
-            return young;
-        });
+    /** The oldest version of an entry that the maximum age of its retention keeps; 1 if it keeps all. */
+    long oldestToKeep(ConfigKeyspaceReader stored, EntryState state) {
+        ConfigPolicyRecord policy = view.policy(state.name());
+        return policy == null || policy.getMaxAgeMs() == 0 || state.modRevision() == 0 ? 1 : firstYoung(stored, state.name(), state.record(), ages, policy.getMaxAgeMs());
     }
 
     /** The version that was the newest {@code maxAgeMs} ago, or an older one if very many precede it. */

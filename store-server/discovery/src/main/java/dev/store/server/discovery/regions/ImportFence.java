@@ -43,6 +43,11 @@ public final class ImportFence {
         return id;
     }
 
+    /** The name of the region that holds the copy. */
+    public String ownRegion() {
+        return regions.own();
+    }
+
     public RegionSelection selection() {
         return part.of(settings.value().getSelection());
     }

@@ -42,7 +42,7 @@ final class QuotaExemptions {
         return put.getKeepValue()
                 || switch (kind(put)) {
                     case USER, ROLE, TOKEN, LOGIN, ACCESS_MODE, QUOTA, ORIGIN, KEYRING -> true;
-                    case REGION_LINK, REGION_IMPORT, EVACUATION -> true;
+                    case REGION_LINK, REGION_IMPORT, EVACUATION, CONFIG_USE -> true;
                     default -> false;
                 };
     }
@@ -99,6 +99,8 @@ final class QuotaExemptions {
             case CONFIG_VERSION -> present != null;
             // Closing a request frees its content.
             case CHANGE_REQUEST -> present != null;
+            // A release that has started must be able to end.
+            case CONFIG_RELEASE -> present != null;
             case INSTANCE -> present != null && startsDraining(present.value(), put.getValue());
             case CONFIG_POLICY ->
                 Stream.of(RecordKind.CONFIG, RecordKind.CONFIG_DELETED)

@@ -1,5 +1,6 @@
 package dev.store.server.regions.configuration;
 
+import dev.store.api.v1.ConfigRegionRelease;
 import com.google.common.collect.Sets;
 import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigEntry;
@@ -52,7 +53,8 @@ final class ConfigExporter implements CopiedData.Exporter {
     private final Map<EntryName, Long> schemas = new HashMap<>();
 
     private final Deque<Difference> queue = new ArrayDeque<>();
-    private long comparedAt = -1;
+    private final RegionReports reports;
+private long comparedAt = -1;
 
     ConfigExporter(ConfigContext context, Replica replica, String region, Caller caller, RegionSelection selection) {
         this.context = context;
@@ -60,6 +62,7 @@ final class ConfigExporter implements CopiedData.Exporter {
         this.region = region;
         this.caller = caller;
         this.selection = selection;
+this.reports = new RegionReports(context, caller.namespace(), selection.getGroupsList());
     }
 
     @Override
@@ -93,9 +96,12 @@ final class ConfigExporter implements CopiedData.Exporter {
     public boolean compare() {
         long changedAt = context.view().groupRevisions().lastChange(caller.namespace(), selection.getGroupsList());
         if (changedAt == comparedAt) {
-            return false;
-        }
-        GroupStates now = GroupStates.of(context.view(), caller.namespace(), selection.getGroupsList());
+return false;
+}
+GroupStates now = GroupStates.of(context.view(), caller.namespace(), selection.getGroupsList());
+if (now.promoting()) {
+return false;
+}
         comparedAt = changedAt;
         forget(entries, now.entries(), this::missing);
         forget(schemas, now.schemas(), name -> schema(name, ConfigSchema.getDefaultInstance()));
@@ -171,7 +177,7 @@ final class ConfigExporter implements CopiedData.Exporter {
                         .setVersion(version.getVersion())
                         .setRevision(version.getRevision())
                         .setPublishedAtMs(version.getPublishedAtMs())
-                        .setPrincipal(version.getPrincipal()));
+                        .setPrincipal(version.getPrincipal()).setRelease(version.getRelease()));
         // A canary version can be approved at a later step.
         version.getCanaryStepsList().stream()
                 .filter(ConfigCanaryStep::hasReview)
@@ -210,6 +216,11 @@ final class ConfigExporter implements CopiedData.Exporter {
     }
 
     @Override
+public void noteReleases(String copy, Map<Long, ConfigRegionRelease> reported) {
+reports.note(copy, reported);
+}
+
+@Override
     public int size() {
         return entries.size() + schemas.size();
     }

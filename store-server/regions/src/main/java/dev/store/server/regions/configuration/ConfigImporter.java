@@ -1,5 +1,9 @@
 package dev.store.server.regions.configuration;
 
+import java.util.Collection;
+import dev.store.api.v1.ConfigRegionRelease;
+import dev.store.api.v1.ConfigRelease;
+import dev.store.api.Limits;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.protobuf.Message;
@@ -48,6 +52,7 @@ final class ConfigImporter implements CopiedData.Importer {
     private final ConfigContext context;
     private final ImportFence fence;
     private final CopyRelease release;
+private final CopyTrials trials;
     private final String namespace;
 
     // The changes that are not released yet.
@@ -62,6 +67,12 @@ final class ConfigImporter implements CopiedData.Importer {
     /** For a group with unreleased changes: the groups that were published together with those, and itself. */
     private final Map<String, Set<String>> tied = new HashMap<>();
 
+    /** The state of the home's staged releases here, by their ids there, as far as it has changed since the last request. */
+    private final Map<Long, ConfigRegionRelease> reports = new HashMap<>();
+
+    /** Whether a staged release is trying some of the changes. */
+    private boolean trying;
+
     private String held = "";
     private boolean changed;
     private long triedAt;
@@ -72,6 +83,7 @@ final class ConfigImporter implements CopiedData.Importer {
         this.fence = fence;
         this.namespace = fence.id().namespace();
         this.release = new CopyRelease(context, quotas, fence, reviewedGroups);
+this.trials = new CopyTrials(context, fence);
     }
 
     @Override
@@ -157,7 +169,7 @@ final class ConfigImporter implements CopiedData.Importer {
     public String finishRound() {
         boolean mayPass =
                 GroupStates.revision(context.view()) != triedAt || System.nanoTime() - triedNanos > RETRY_NANOS;
-        if (changed || (!held.isEmpty() && mayPass)) {
+        if (changed || trying || (!held.isEmpty() && mayPass)) {
             release();
         }
         return held;
@@ -166,10 +178,13 @@ final class ConfigImporter implements CopiedData.Importer {
     /** Tries all groups together first, and then those that no publication ties to a held one. */
     private void release() {
         changed = false;
-        triedAt = GroupStates.revision(context.view());
+trying = false;
+triedAt = GroupStates.revision(context.view());
         Set<String> groups = pendingGroups();
         held = "";
-        if (!groups.isEmpty() && !release(groups) && groups.size() > 1) {
+        // A group that is being tried must not delay the others.
+        boolean apart = entries.values().stream().anyMatch(ConfigEntry::hasStages);
+        if (!groups.isEmpty() && (apart || (!release(groups) && groups.size() > 1))) {
             Set<Set<String>> units = tie(groups);
             while (units.removeIf(this::release)) {
                 held = "";
@@ -182,10 +197,11 @@ final class ConfigImporter implements CopiedData.Importer {
     /** Returns the smallest sets of groups that can be released apart. A tie outlasts the versions that made it. */
     private Set<Set<String>> tie(Set<String> groups) {
         groups.forEach(group -> tied.putIfAbsent(group, Set.of(group)));
-        Map<Long, String> byRevision = new HashMap<>();
+        Map<Long, String> byWrite = new HashMap<>();
         entries.forEach((name, entry) -> {
-            long revision = entry.getOrigin().getRevision();
-            String other = revision == 0 ? null : byRevision.putIfAbsent(revision, name.group());
+            // The versions of a large staged release have several revisions.
+long write = entry.getOrigin().getRelease() != 0 ? -entry.getOrigin().getRelease() : entry.getOrigin().getRevision();
+String other = write == 0 ? null : byWrite.putIfAbsent(write, name.group());
             Set<String> own = tied.getOrDefault(name.group(), Set.of());
             if (other != null && !own.contains(other)) {
                 Set<String> both = new TreeSet<>(Sets.union(own, tied.getOrDefault(other, Set.of())));
@@ -212,7 +228,7 @@ final class ConfigImporter implements CopiedData.Importer {
         Map<EntryName, ConfigEntry> someEntries = Maps.filterKeys(entries, name -> groups.contains(name.group()));
         Map<EntryName, ConfigSchema> someSchemas = Maps.filterKeys(dueSchemas(), name -> groups.contains(name.group()));
         try {
-            release.write(someEntries, someSchemas);
+            return release(groups, someEntries, someSchemas);
         } catch (StoreException | CompletionException e) {
             StoreException error = GrpcErrors.fromGrpc(e);
             if (error.code().outcome() != ErrorCode.Outcome.DEFINITE) {
@@ -220,11 +236,72 @@ final class ConfigImporter implements CopiedData.Importer {
             }
             changed |= error.code().retryable();
             held = "group " + String.join(", ", groups) + " is held: " + explain(error);
+            report(someEntries.values(), ConfigRelease.State.STATE_PREPARING, held);
             return false;
         }
-        someEntries.clear();
-        someSchemas.clear();
-        return true;
+    }
+
+    /**
+     * Writes what is due, and removes it from the maps. The versions of a failed trial stay, until the home replaces one of them or an
+     * operator accepts them. Other entries of their groups go on meanwhile, so that a password can still be rotated.
+     */
+    private boolean release(Set<String> groups, Map<EntryName, ConfigEntry> pending, Map<EntryName, ConfigSchema> pendingSchemas) {
+        Set<EntryName> failed = new HashSet<>();
+        boolean accepted = groups.stream().anyMatch(fence::isAccepted);
+        for (CopyTrials.Trial trial : trials.of(pending)) {
+            ConfigRelease local = trial.release().value();
+            List<ConfigEntry> tried = trial.versions().stream().map(pending::get).toList();
+            if (!trial.release().isFinished()) {
+                if (trial.current()) {
+                    // The home learns of the end only when the versions are the newest ones here, or gone.
+                    report(tried, ConfigRelease.State.STATE_RUNNING, local.getStage() == 0 ? local.getStatus()
+                            : "stage " + local.getStage() + " of " + local.getStages().getStagesCount() + (local.getStatus().isEmpty() ? "" : ": " + local.getStatus()));
+                } else if (trial.release().isUndecided()) {
+                    trials.supersede(trial);
+                }
+                trying = true;
+                return false;
+            } else if (trial.hasFailed() && trial.current() && !accepted) {
+                failed.addAll(trial.versions());
+                report(tried, ConfigRelease.State.STATE_ABORTED, local.getStatus());
+                held = "group " + String.join(", ", groups) + " keeps its old versions, because release " + local.getId() + " failed here: " + local.getStatus()
+                        + "; release a fix in region " + fence.id().region() + ", or run \"store region resume " + fence.id().region() + " --accept\"";
+            }
+        }
+        Map<EntryName, ConfigEntry> due = Maps.filterKeys(pending, name -> !failed.contains(name));
+        // The schemas may belong to the failed versions.
+        if (release.write(due, failed.isEmpty() ? pendingSchemas : Map.of(), trials.stages(due))) {
+            report(due.values(), ConfigRelease.State.STATE_RUNNING, "");
+            trying = true;
+            return false;
+        }
+        report(due.values(), ConfigRelease.State.STATE_RELEASED, "");
+        due.clear();
+        if (failed.isEmpty()) {
+            pendingSchemas.clear();
+        }
+        return failed.isEmpty();
+    }
+
+    private void report(Collection<ConfigEntry> versions, ConfigRelease.State state, String status) {
+        versions.stream().map(version -> version.getOrigin().getRelease()).filter(id -> id != 0)
+                .forEach(id -> reports.put(id, ConfigRegionRelease.newBuilder().setState(state).setStatus(status).build()));
+    }
+
+    @Override
+    public Map<Long, ConfigRegionRelease> takeReports() {
+        // The home keeps only its latest releases.
+        Map<Long, ConfigRegionRelease> taken = reports.entrySet().stream()
+                .sorted(Map.Entry.<Long, ConfigRegionRelease>comparingByKey().reversed())
+                .limit(Limits.CONFIG_STAGED_RELEASES)
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+        reports.clear();
+        return taken;
+    }
+
+    @Override
+    public boolean isTrying() {
+        return trying;
     }
 
     /** The advice for a publisher, which follows the cause, does not apply to a copy. */

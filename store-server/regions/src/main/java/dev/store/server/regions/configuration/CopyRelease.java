@@ -1,5 +1,12 @@
 package dev.store.server.regions.configuration;
 
+import dev.store.server.configuration.release.ChangeSet;
+import dev.store.server.configuration.release.ChangeSetWrite;
+import dev.store.server.configuration.release.ChangeSets;
+import dev.store.api.v1.ConfigStages;
+import dev.store.server.configuration.model.LocalRead;
+import org.jspecify.annotations.Nullable;
+import dev.store.server.configuration.release.Written;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigDraft;
@@ -19,7 +26,6 @@ import dev.store.server.configuration.model.EntryVersion;
 import dev.store.server.configuration.release.Clearance;
 import dev.store.server.configuration.release.ConfigContext;
 import dev.store.server.configuration.release.OptimisticTxnRunner;
-import dev.store.server.configuration.release.Release;
 import dev.store.server.configuration.release.plan.Planner;
 import dev.store.server.discovery.regions.ImportFence;
 import dev.store.server.kernel.quota.Quotas;
@@ -39,20 +45,24 @@ import java.util.concurrent.CompletableFuture;
  */
 record CopyRelease(ConfigContext context, Quotas quotas, ImportFence fence, Set<String> reviewedGroups) {
 
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
+    
 
-    /** Skips what the copy already has, so it can be repeated after a failure. */
-    void write(Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSchema> schemas) {
+    /**
+     * Skips what the copy already has, so it can be repeated after a failure.
+     *
+     * @param stages null to give the versions to all subscribers at once
+     * @return whether it has started a staged release
+     */
+    boolean write(Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSchema> schemas, @Nullable ConfigStages stages) {
         ConfigSource.Builder source = ConfigSource.newBuilder();
         List<ConfigPlanItem> items = new ArrayList<>();
         entries.forEach((name, entry) -> change(name, entry, source).ifPresent(items::add));
         schemas.forEach((name, schema) -> change(name, schema, source).ifPresent(items::add));
         if (items.isEmpty()) {
-            return;
+return false;
         }
-        Clearance clearance = new HomeReviews(Map.copyOf(entries), fence, reviewedGroups);
+        Map<EntryName, ConfigEntry> originals = Map.copyOf(entries);
+Clearance clearance = new HomeReviews(originals, fence, reviewedGroups);
         List<EntryName> names = items.stream()
                 .map(item -> EntryName.of(fence.id().namespace(), item.getKey()))
                 .toList();
@@ -60,21 +70,28 @@ record CopyRelease(ConfigContext context, Quotas quotas, ImportFence fence, Set<
         var _ = clearance.admit(context.records()
                 .reads()
                 .large(
-                        LOCAL,
+                        LocalRead.NOW,
                         view -> names.stream()
                                 .filter(context.approvalRules(view, fence.id().namespace())::covers)
                                 .toList())
                 .join());
         boolean force = names.stream().allMatch(name -> HomeReviews.isOverridden(fence, name));
         ConfigPlanRequest options =
-                ConfigPlanRequest.newBuilder().setOverride(true).setForce(force).build();
+                ConfigPlanRequest.newBuilder().setOverride(true).setForce(force).setStaged(stages != null).build();
         Caller job = fence.id().job();
-        for (ConfigApplyRequest.Builder step :
-                new Planner(context, quotas, job, options, List.of(source.build())).steps(items)) {
-            Release release = new Release(context, job, step.setForce(force).build(), false);
-            fence.awaitViews(
-                    context.txnRunner().run(job, fenced(release), clearance).join());
+        List<ConfigApplyRequest.Builder> steps = new Planner(context, quotas, job, options, List.of(source.build())).steps(items, changes -> changes.copying(originals));
+        long release = 0;
+        for (int i = 0; i < steps.size(); i++) {
+            ConfigApplyRequest.Builder step = steps.get(i).setForce(force);
+            if (stages != null) {
+                step.getReleaseBuilder().setRelease(release).setStep(i).setSteps(steps.size()).setStages(stages);
+            }
+            ChangeSet changes = ChangeSets.apply(job.namespace(), step.build()).copying(originals);
+            Written written = context.txnRunner().run(job, fenced(new ChangeSetWrite(context, job, changes, clearance))).join();
+            fence.awaitViews(written.header().getRevision());
+            release = written.release();
         }
+        return stages != null;
     }
 
     private Optional<ConfigPlanItem> change(EntryName name, ConfigEntry entry, ConfigSource.Builder source) {
@@ -122,20 +139,22 @@ record CopyRelease(ConfigContext context, Quotas quotas, ImportFence fence, Set<
                 .build());
     }
 
-    /** The result is the revision of the write. */
-    private OptimisticTxnRunner.Change<Long> fenced(Release release) {
+    private OptimisticTxnRunner.Change<Written> fenced(ChangeSetWrite write) {
         return new OptimisticTxnRunner.Change<>() {
             @Override
-            public CompletableFuture<OptimisticTxnRunner.Plan<Long>> plan(long revision) {
+            public CompletableFuture<OptimisticTxnRunner.Plan<Written>> plan(long revision) {
                 fence.requireHeld();
-                return release.plan(revision)
-                        .thenApply(plan ->
-                                OptimisticTxnRunner.Plan.of(fence.guard(Objects.requireNonNull(plan.command()))));
+                return write.plan(revision).thenApply(plan -> OptimisticTxnRunner.Plan.of(fence.guard(Objects.requireNonNull(plan.command()))));
             }
 
             @Override
-            public Long response(CommandResult result) {
-                return release.response(result).getHeader().getRevision();
+            public CompletableFuture<?> committed(CommandResult result) {
+                return write.committed(result);
+            }
+
+            @Override
+            public Written response(CommandResult result) {
+                return write.response(result);
             }
         };
     }

@@ -1,5 +1,9 @@
 package dev.store.server.regions.configuration;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Collections;
+import dev.store.api.v1.ConfigRelease;
+import dev.store.server.configuration.model.StagedRelease;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigSchema;
@@ -15,14 +19,19 @@ import java.util.Map;
 
 /**
  * The newest versions and the schemas of some groups at one revision. Canary versions are not among them, so they never leave their region.
+ *
+ * @param promoting whether they have only a part of a staged release, because its promotion takes several transactions
  */
-record GroupStates(Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSchema> schemas) {
+record GroupStates(Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSchema> schemas, boolean promoting) {
 
     static GroupStates of(ConfigView view, String namespace, Collection<String> groups) {
         Map<EntryName, ConfigEntry> entries = new LinkedHashMap<>();
         Map<EntryName, ConfigSchema> schemas = new LinkedHashMap<>();
-        view.withStableState(at -> {
-            for (String group : groups) {
+        AtomicBoolean promoting = new AtomicBoolean();
+view.withStableState(at -> {
+promoting.set(view.releases().in(namespace).stream().map(StagedRelease::value).anyMatch(release ->
+release.getState() == ConfigRelease.State.STATE_PROMOTING && release.getEndedSteps() > 0 && !Collections.disjoint(release.getGroupsList(), groups)));
+for (String group : groups) {
                 EntryName start = new EntryName(namespace, group, "");
                 EntryName end = new EntryName(namespace, group + "\0", "");
                 view.entriesAfter(start, true).headMap(end).forEach((name, state) -> {
@@ -34,7 +43,7 @@ record GroupStates(Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSch
                 view.schemasFrom(start).headMap(end).forEach((name, schema) -> schemas.put(name, schema.toProto()));
             }
         });
-        return new GroupStates(entries, schemas);
+        return new GroupStates(entries, schemas, promoting.get());
     }
 
     List<KnownCopy> knownSchemas() {

@@ -1,5 +1,7 @@
 package dev.store.server.regions.copy;
 
+import dev.store.api.v1.ConfigRegionRelease;
+import java.util.Map;
 import dev.store.api.v1.CopyDifferences;
 import dev.store.api.v1.KnownCopy;
 import dev.store.api.v1.RegionDescribeResponse;
@@ -50,6 +52,9 @@ public interface CopiedData {
 
         /** The number of items that it remembers. */
         int size();
+
+        /** Records that a region copies the selection, and what it reports of staged releases. It must not block. */
+        default void noteReleases(String region, Map<Long, ConfigRegionRelease> reports) {}
     }
 
     /** Applies the responses of one stream. One thread at a time uses it. After an exception, it must be replaced. */
@@ -66,6 +71,16 @@ public interface CopiedData {
         /** The items that stay in the copy although the source no longer provides them. */
         default List<String> kept() {
             return List.of();
+        }
+
+        /** The state of the source's staged releases here, by their ids there, for the next request. */
+        default Map<Long, ConfigRegionRelease> takeReports() {
+            return Map.of();
+        }
+
+        /** Whether some changes are being tried in stages, so that the copy is not complete although nothing has failed. */
+        default boolean isTrying() {
+            return false;
         }
     }
 }

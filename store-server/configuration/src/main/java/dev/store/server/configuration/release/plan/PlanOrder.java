@@ -1,5 +1,7 @@
 package dev.store.server.configuration.release.plan;
 
+import dev.store.server.configuration.release.Effect;
+import dev.store.server.configuration.release.Evaluation;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -99,6 +101,19 @@ final class PlanOrder {
         return this;
     }
 
+    /** No subscriber sees the steps of a staged release, so only its schemas must come first. It is approved as a whole. */
+    PlanOrder divideStaged() {
+        boolean reviewed = changes.stream().anyMatch(change -> change.needsApproval);
+        changes.stream().sorted(Comparator.comparing(change -> !change.item.getSchema())).forEach(change -> add(List.of(change), reviewed));
+        int limit = reviewed ? 1 : Limits.CONFIG_STAGED_STEPS;
+        if (steps.size() > limit) {
+            throw new StoreException(ErrorCode.TOO_LARGE, "a staged release" + (reviewed ? " that needs approval" : "") + " has at most "
+                    + limit * Limits.CONFIG_STEP_CHANGES + " changes and " + (long) limit * PlanSteps.REQUEST_BYTES + " bytes, and this plan has "
+                    + changes.size() + " and " + changes.stream().mapToLong(change -> change.bytes).sum() + "; release a part at a time with --group");
+        }
+        return this;
+    }
+
     /** Returns a function that replaces one of the sets with its parts if it does not fit into a step. */
     private static Function<List<Change>, Stream<List<Change>>> splitter(
             List<List<Change>> sets, List<List<Change>> parts) {
@@ -185,16 +200,15 @@ final class PlanOrder {
                         && set.stream().mapToLong(change -> change.bytes).sum() <= PlanSteps.REQUEST_BYTES);
     }
 
-    /** Divides the writes of {@code Release.writes} among the steps. */
-    List<List<TxnOp>> transactions(Map<Boolean, Map<EntryName, List<TxnOp>>> writes) {
+    /** Divides the writes of the evaluated plan among the steps. */
+    List<List<TxnOp>> transactions(Evaluation evaluation) {
         List<List<TxnOp>> transactions = new ArrayList<>();
         steps.forEach(step -> transactions.add(new ArrayList<>()));
-        ofItems.stream()
-                .filter(Objects::nonNull)
-                .forEach(change -> transactions
-                        .get(change.step)
-                        .addAll(writes.getOrDefault(change.item.getSchema(), Map.of())
-                                .getOrDefault(change.name, List.of())));
+        Map<List<Object>, Integer> stepOf = new HashMap<>();
+        ofItems.stream().filter(Objects::nonNull).forEach(change -> stepOf.put(List.of(change.name, change.item.getSchema()), change.step));
+        for (Effect effect : evaluation.effects()) {
+            transactions.get(stepOf.getOrDefault(List.of(effect.name(), effect instanceof Effect.Schema), 0)).addAll(evaluation.operations(effect));
+        }
         return transactions;
     }
 

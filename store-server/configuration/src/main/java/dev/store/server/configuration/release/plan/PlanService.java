@@ -1,5 +1,6 @@
 package dev.store.server.configuration.release.plan;
 
+import dev.store.server.configuration.model.LocalRead;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -28,9 +29,7 @@ public final class PlanService implements AutoCloseable {
     /** A call waits this long for the planner, which is well within a client's share of its timeout for one member. */
     private static final long WAIT_MILLIS = 1_000;
 
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
+    
 
     private final ConfigContext context;
     private final Quotas quotas;
@@ -100,7 +99,7 @@ public final class PlanService implements AutoCloseable {
                     ErrorCode.VERSION_CONFLICT, "the namespace has changed while the plan was read; plan again");
         }
         return bulk.compute(
-                ReadPool::work, caller, LOCAL, view -> plan.page(request.getOffset(), new ConfigKeyspaceReader(view)));
+                ReadPool::work, caller, LocalRead.NOW, view -> plan.page(request.getOffset(), new ConfigKeyspaceReader(view)));
     }
 
     /** Forgets the sources of clients that are gone. Call it periodically. */

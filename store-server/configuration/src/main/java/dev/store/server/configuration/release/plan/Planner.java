@@ -1,5 +1,12 @@
 package dev.store.server.configuration.release.plan;
 
+import dev.store.server.configuration.release.ChangeSet;
+import dev.store.server.configuration.release.ChangeSets;
+import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.configuration.release.Evaluation;
+import dev.store.server.configuration.model.LocalRead;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -29,7 +36,6 @@ import dev.store.server.configuration.model.ConfigPermissions;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.release.ConfigContext;
-import dev.store.server.configuration.release.Release;
 import dev.store.server.kernel.quota.Quotas;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +103,10 @@ public final class Planner {
     }
 
     MadePlan plan() {
+if (options.getStaged()) {
+context.requireStagedReleases();
+summary.setStaged(true);
+}
         long revision =
                 context.records().fresh(ReadOptions.getDefaultInstance()).join();
         PlanComparison comparison;
@@ -109,69 +119,91 @@ public final class Planner {
                 .setUnchanged(comparison.unchanged());
         List<ConfigPlanItem> items = comparison.items();
         if (options.getMode() != Mode.MODE_COMPARE && items.stream().anyMatch(PlanSteps::isChange)) {
-            items = ordered(items, revision);
+            items = ordered(items, revision, UnaryOperator.identity());
         }
         return new MadePlan(caller.namespace(), source, summary.build(), items, draftsOnly);
     }
 
-    /** Validates changes that the caller has found itself, and returns their steps. The source provides the contents. */
-    public List<ConfigApplyRequest.Builder> steps(List<ConfigPlanItem> changes) {
-        List<ConfigPlanItem> items = ordered(changes, context.records().reached());
+    /**
+     * Validates changes that the caller has found itself, and returns their steps. The source provides the contents.
+     *
+     * @param form adds what the caller will add to the change set of each step
+     */
+    public List<ConfigApplyRequest.Builder> steps(List<ConfigPlanItem> changes, UnaryOperator<ChangeSet> form) {
+        List<ConfigPlanItem> items = ordered(changes, context.records().reached(), form);
         return PlanSteps.requests(source, items, summary.getStepsCount());
     }
 
-    private List<ConfigPlanItem> ordered(List<ConfigPlanItem> items, long revision) {
-        ConfigApplyRequest all = PlanSteps.requests(source, items, 1)
-                .get(0)
+    private List<ConfigPlanItem> ordered(List<ConfigPlanItem> items, long revision, UnaryOperator<ChangeSet> form) {
+        ConfigApplyRequest.Builder all = PlanSteps.requests(source, items, 1).get(0)
                 .setForce(options.getForce())
                 .addAllAllow(options.getAllowList())
-                .setAllowUnresolved(options.getAllowUnresolved())
-                .build();
-        Release release = mayWrite(all) ? new Release(context, caller, all, false) : null;
-        if (release != null) {
-            release.prepare().join();
+                .setAllowUnresolved(options.getAllowUnresolved());
+        if (options.getStaged()) {
+            all.getReleaseBuilder().setSteps(1);
         }
+        boolean validates = mayWrite(all.build());
         try (KeyspaceView view = open(revision)) {
-            ReferenceCheck references = context.references().check(caller, view).ofOwnDrafts();
-            Map<EntryName, ConfigEntry> proposed = release == null ? Map.of() : release.validate(view, references);
-            Predicate<EntryName> ruled = options.getRequest() || options.getOverride()
-                    ? name -> options.getRequest()
+            // The entries of a release that already has this plan cannot be changed again.
+            Evaluation evaluation = validates && !findRelease(items, new ConfigKeyspaceReader(view))
+                    ? Evaluation.of(context, caller, form.apply(ChangeSets.plan(caller.namespace(), all.build())), view, revision)
+                    : null;
+            Predicate<EntryName> ruled = options.getRequest() || options.getOverride() || summary.getRelease() != 0
+                    ? name -> options.getRequest() && summary.getRelease() == 0
                     : context.approvalRules(view, caller.namespace())::covers;
-            Prerequisites prerequisites = release == null
-                    ? null
-                    : new Prerequisites(context.view(), new ConfigKeyspaceReader(view), references, source, proposed);
-            Function<Boolean, PlanOrder> orders =
-                    deletionsFirst -> new PlanOrder(caller.namespace(), source, items, ruled, deletionsFirst)
-                            .divide(
-                                    prerequisites,
-                                    options.getForce() || options.getAllowList().contains(Harm.BROKEN_REFERENCES.id()));
-            PlanOrder order = release != null && quotas.limitsStorage(caller.namespace())
-                    ? withinQuota(orders, release.writes(view), view)
-                    : orders.apply(false);
-            List<ConfigPlanStep> steps = order.steps();
-            summary.addAllSteps(steps);
-            if (release != null) {
-                summary.addAllWarnings(release.warnings());
+            Function<Boolean, PlanOrder> orders = deletionsFirst -> new PlanOrder(caller.namespace(), source, items, ruled, deletionsFirst);
+            PlanOrder order;
+            if (options.getStaged()) {
+                order = orders.apply(false).divideStaged();
+            } else {
+                Prerequisites prerequisites = evaluation == null ? null : new Prerequisites(
+                        context.view(), new ConfigKeyspaceReader(view), evaluation.referenceCheck(), source, evaluation.versions());
+                boolean force = options.getForce() || options.getAllowList().contains(Harm.BROKEN_REFERENCES.id());
+                order = orders.apply(false).divide(prerequisites, force);
+                if (evaluation != null && lackOfRoom(order, evaluation, view).isPresent()) {
+                    order = orders.apply(true).divide(prerequisites, force);
+                }
             }
-
-            return order.items(proposed);
+            summary.addAllSteps(order.steps());
+            if (evaluation == null) {
+                return order.items(Map.of());
+            }
+            lackOfRoom(order, evaluation, view).ifPresent(error -> {
+                throw error;
+            });
+            summary.addAllWarnings(evaluation.warnings());
+            return order.items(evaluation.versions());
         }
     }
 
-    /** Fails unless every step fits into the quota, if necessary after the deletions have made room. */
-    private PlanOrder withinQuota(
-            Function<Boolean, PlanOrder> orders, Map<Boolean, Map<EntryName, List<TxnOp>>> writes, KeyspaceView view) {
-        PlanOrder order = orders.apply(false);
+    /** Looks for the unfinished release that has this plan. The plan's id does not cover secrets, so these are compared where the caller may. */
+    private boolean findRelease(List<ConfigPlanItem> items, ConfigKeyspaceReader stored) {
+        boolean same = options.getStaged() && items.stream().filter(item -> item.getDraft().getSecret()).allMatch(item -> {
+            EntryName name = EntryName.of(caller.namespace(), item.getKey());
+            ConfigDraft draft = source.draft(name.toString());
+            long canary = stored.find(name).map(ConfigRecord::getGrayVersion).orElse(0L);
+            return draft == null || canary == 0 || !context.secrets().mayReveal(caller, name)
+                    || context.secrets().hasContent(name, stored.sealedContent(name, canary), draft.getContent());
+        });
+        context.view().releases().in(caller.namespace()).stream()
+                .filter(release -> same && !summary.getPlanId().isEmpty() && release.value().getPlanId().equals(summary.getPlanId()))
+                .forEach(release -> summary.setRelease(release.value().getId()));
+        return summary.getRelease() != 0;
+    }
+
+    /** The error if a step does not fit into the quota. */
+    private Optional<StoreException> lackOfRoom(PlanOrder order, Evaluation evaluation, KeyspaceView view) {
         try {
-            quotas.requireRoom(caller.namespace(), order.transactions(writes), view);
+            if (quotas.limitsStorage(caller.namespace())) {
+                quotas.requireRoom(caller.namespace(), order.transactions(evaluation), view);
+            }
+            return Optional.empty();
         } catch (StoreException e) {
             if (e.code() != ErrorCode.QUOTA_EXCEEDED) {
                 throw e;
             }
-            order = orders.apply(true);
-            quotas.requireRoom(caller.namespace(), order.transactions(writes), view);
+            return Optional.of(e);
         }
-        return order;
     }
 
     /** A job that only detects drift should need no permission to write. Its plan is not validated. */
@@ -193,10 +225,7 @@ public final class Planner {
     private KeyspaceView open(long revision) {
         return context.records()
                 .reads()
-                .open(ReadOptions.newBuilder()
-                        .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-                        .setAtLeastRevision(revision)
-                        .build())
+                .open(LocalRead.at(revision))
                 .join();
     }
 }

@@ -1,5 +1,8 @@
 package dev.store.server.configuration.release.review;
 
+import dev.store.server.configuration.release.ChangeSetWrite;
+import dev.store.server.configuration.release.Evaluation;
+import dev.store.server.configuration.release.Written;
 import com.google.protobuf.ByteString;
 import dev.store.api.configuration.Harm;
 import dev.store.api.v1.ChangeRequest;
@@ -18,7 +21,6 @@ import dev.store.server.configuration.release.Clearance;
 import dev.store.server.configuration.release.HarmCheck;
 import dev.store.server.configuration.release.OptimisticTxnRunner.Change;
 import dev.store.server.configuration.release.OptimisticTxnRunner.Plan;
-import dev.store.server.configuration.release.Publication;
 import dev.store.server.kernel.records.RecordCommand;
 import dev.store.server.kernel.records.RecordCreator;
 import java.util.List;
@@ -43,7 +45,7 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
             StoredRequest request,
             Map<ByteString, Long> baseRows,
             RequestedWrite requested,
-            Change<?> write,
+            ChangeSetWrite write,
             List<String> unseen) {}
 
     Approval(ReviewContext context, Caller caller, ReviewDecisionRequest decision) {
@@ -71,14 +73,14 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
         RequestedWrite requested = context.contents().read(view, request);
         ReferenceWarnings references = new ReferenceWarnings(context.config(), caller, view);
         List<String> unseen = references.unseenChanges(requested, request.row().modRevision());
-        new HarmCheck(requested.allow(), true)
+        new HarmCheck(requested.changes().allowed(), true)
                 .add(Harm.UNREVIEWED_REFERENCES, unseen)
                 .enforce();
         return new Attempt(
                 request,
                 request.baseRows(view),
                 requested,
-                requested.prepare(context.writes().forApproval(), caller),
+                new ChangeSetWrite(context.config(), caller, requested.changes(), this),
                 unseen);
     }
 
@@ -100,52 +102,37 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
     }
 
     @Override
+    public boolean isApproval() {
+        return true;
+    }
+
+    @Override
+    public CompletableFuture<?> committed(CommandResult result) {
+        return Objects.requireNonNull(attempt).write().committed(result);
+    }
+
+    /** The approval's own line has only the request's id, and no history of versions leads from that id to an administrative write. */
+    @Override
+    public void committed(long revision) {
+        RequestedWrite write = Objects.requireNonNull(attempt).requested();
+        if (write.isAdministrative()) {
+            context.config().authorizer().recordAdminAction(caller, write.changes().method().getFullMethodName(), write.changes().requestIn(caller.namespace()), revision);
+        }
+    }
+
+    @Override
     public ReviewDecisionResponse response(CommandResult result) {
-        StoredRequest closed = StoredRequest.lastReadBy(caller.namespace(), result);
-        CommandResult.Builder ofWrite = result.toBuilder();
-        ofWrite.getTxnBuilder().removeResults(result.getTxn().getResultsCount() - 1);
-        ReviewDecisionResponse.Builder response = ReviewDecisionResponse.newBuilder();
         Attempt made = attempt;
-        if (made != null) {
-            response.addAllWarnings(
-                    made.requested().change().hasApply()
-                            ? made.write().warnings()
-                            : made.write().referenceWarnings());
-            response.addAllWarnings(made.unseen());
-            audit(made.requested(), result.getRevision());
-            // The write audits the harms that it allows.
-            made.write().response(ofWrite.build());
+        Written written = made == null ? Written.of(context.header(result.getRevision()), result.getTxn(), null) : made.write().response(result);
+        ReviewDecisionResponse.Builder response = ReviewDecisionResponse.newBuilder();
+        Evaluation evaluation = written.evaluation();
+        if (made != null && evaluation != null) {
+            response.addAllWarnings(made.requested().change().hasApply() ? evaluation.warnings() : evaluation.referenceWarnings()).addAllWarnings(made.unseen());
         }
-        return response.setHeader(context.header(result.getRevision()))
-                .setRequest(closed.toProto())
-                .addAllOutcomes(outcomes(closed, ofWrite.build()))
+        return response.setHeader(written.header())
+                .setRequest(StoredRequest.lastReadBy(caller.namespace(), result).toProto())
+                .addAllOutcomes(written.outcomes())
+                .setRelease(written.release())
                 .build();
-    }
-
-    /** The approval's own line has only the request's id, and no history of versions leads from that id to these writes. */
-    private void audit(RequestedWrite write, long revision) {
-        write.adminMethod()
-                .ifPresent(method -> context.config()
-                        .authorizer()
-                        .recordAdminAction(
-                                caller, method.getFullMethodName(), write.requestIn(caller.namespace()), revision));
-    }
-
-    private static List<ConfigOutcome> outcomes(StoredRequest request, CommandResult result) {
-        List<ConfigOutcome> outcomes = Publication.outcomes(result);
-        if (!request.kind().equals("start_gray")) {
-            return outcomes;
-        }
-        TxnResult txn = result.getTxn();
-        ByteString head = txn.getResultsList().stream()
-                .filter(TxnOpResult::hasRange)
-                .findFirst()
-                .orElseThrow()
-                .getRange()
-                .getEntries(0)
-                .getValue();
-        return List.of(outcomes.get(0).toBuilder()
-                .setVersion(StoredRequest.parse(ConfigRecord.parser(), head).getGrayVersion())
-                .build());
     }
 }

@@ -48,8 +48,7 @@ final class EarlierPlans {
     static boolean isCurrent(KeyspaceView view, RequestContents contents, StoredRequest request, RequestedWrite write) {
         ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
         return request.changedTarget(view).isEmpty()
-                && write.drafts().stream()
-                        .noneMatch(draft -> write.isSecret(stored, EntryName.of(request.namespace(), draft.getKey())))
+                && !write.hasSecretContent(stored)
                 && write.isSameChange(contents.read(view, request));
     }
 }

@@ -1,5 +1,8 @@
 package dev.store.server.configuration.release.review;
 
+import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.configuration.release.Edit;
+import java.util.Objects;
 import dev.store.api.v1.ConfigDeletion;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigKey;
@@ -145,7 +148,7 @@ final class ReferenceWarnings {
                 .filter(name -> rules.covers(name) && !rules.follows(name))
                 .flatMap(name -> {
                     List<Reference> before = mayRead(name) ? check.references(name, other -> null) : List.of();
-                    boolean secret = write.isSecret(new ConfigKeyspaceReader(view), name);
+                    boolean secret = Objects.requireNonNull(proposed.get(name)).getSecret() || new ConfigKeyspaceReader(view).find(name).filter(ConfigRecord::getSecret).isPresent();
                     return check.references(name, proposed::get).stream()
                             // Comparing would tell the caller what a stored secret contains.
                             .filter(reference ->
@@ -172,17 +175,10 @@ final class ReferenceWarnings {
     private Map<EntryName, ConfigEntry> proposed(RequestedWrite write) {
         ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
         Map<EntryName, ConfigEntry> proposed = new TreeMap<>();
-        for (ConfigKey key : write.targets()) {
-            EntryName name = EntryName.of(caller.namespace(), key);
-            ProposedVersion.of(stored, name, write)
-                    .filter(next -> context.secrets().canOpen(stored, name, next))
-                    .ifPresent(next -> proposed.put(name, context.secrets().open(stored, name, next)));
-        }
-        for (ConfigDeletion deletion : write.deletions()) {
-            proposed.put(
-                    EntryName.of(caller.namespace(), deletion.getKey()),
-                    ConfigEntry.newBuilder().setDeleted(true).build());
-        }
+        for (Edit edit : write.edits()) {
+RequestedWrite.proposed(stored, edit).filter(next -> context.secrets().canOpen(stored, edit.name(), next))
+.ifPresent(next -> proposed.put(edit.name(), context.secrets().open(stored, edit.name(), next)));
+}
         return proposed;
     }
 

@@ -13,9 +13,7 @@ import java.util.function.Predicate;
 /** Stores and reads the write of a change request. A write with content of a secret entry is encrypted as a whole. */
 record RequestContents(Secrets secrets) {
     ChangeContentRecord record(KeyspaceView view, String namespace, long id, RequestedWrite write) {
-        ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
-        boolean secret = write.drafts().stream()
-                .anyMatch(draft -> write.isSecret(stored, EntryName.of(namespace, draft.getKey())));
+        boolean secret = write.hasSecretContent(new ConfigKeyspaceReader(view));
         ChangeContentRecord.Builder record = ChangeContentRecord.newBuilder();
         return secret
                 ? record.setSealed(secrets.seal(
@@ -27,7 +25,7 @@ record RequestContents(Secrets secrets) {
     /** The write of an open request. It may have secret content, which must not reach a caller unchecked. */
     RequestedWrite read(KeyspaceView view, StoredRequest request) {
         ChangeContentRecord record = stored(view, request);
-        return RequestedWrite.of(
+        return RequestedWrite.of(request.namespace(), 
                 record.hasSealed()
                         ? StoredRequest.parse(
                                 ReviewChange.parser(),

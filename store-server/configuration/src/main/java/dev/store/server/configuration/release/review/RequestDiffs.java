@@ -1,5 +1,9 @@
 package dev.store.server.configuration.release.review;
 
+import dev.store.api.v1.ConfigReleaseStep;
+import dev.store.api.v1.ConfigRetention;
+import dev.store.server.configuration.release.Edit;
+import dev.store.api.plan.StageText;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
@@ -65,37 +69,37 @@ final class RequestDiffs {
         this.write = write;
     }
 
-    ReviewDiff of(String namespace, ReviewTarget listed) {
-        EntryName target = new EntryName(namespace, listed.getGroup(), listed.getName());
-        ReviewDiff.Builder diff = ReviewDiff.newBuilder().setTarget(target.toString());
-        switch (StaleRequests.baseRecord(write.kindOf(listed))) {
-            case CONFIG_SCHEMA -> schema(diff, target);
-            case CONFIG_POLICY -> retention(diff, target);
-            default -> entry(diff, target, listed.getBaseVersion());
+    ReviewDiff of(Edit edit, long baseVersion) {
+        ReviewDiff.Builder diff = ReviewDiff.newBuilder().setTarget(edit.name().toString());
+        switch (edit) {
+            case Edit.Attach attach -> schema(diff, attach.name(), attach.schema(), attach.forced());
+            case Edit.Detach detach -> schema(diff, detach.name(), ByteString.EMPTY, false);
+            case Edit.Retain retain -> retention(diff, retain);
+            case Edit.Purge _ -> diff.addDetails("Removes the deleted entry with all its versions, its own schema and its own retention.")
+                    .addDetails("The entry cannot be rolled back afterwards.");
+            case Edit.Put _, Edit.Restore _, Edit.Delete _, Edit.Canary _, Edit.EndCanary _ -> entry(diff, edit, baseVersion);
+        }
+        ConfigReleaseStep step = write.changes().step();
+        if (step != null && step.getStages().getStagesCount() > 0) {
+            diff.addDetails("Is released in stages, without another approval: " + StageText.of(step.getStages()) + ".");
         }
         return diff.build();
     }
 
-    private void entry(ReviewDiff.Builder diff, EntryName name, long baseVersion) {
-        if (write.change().hasPurge()) {
-            diff.addDetails("Removes the deleted entry with all its versions, its own schema and its own retention.")
-                    .addDetails("The entry cannot be rolled back afterwards.");
-            return;
-        }
+    private void entry(ReviewDiff.Builder diff, Edit edit, long baseVersion) {
+        EntryName name = edit.name();
         ConfigEntry base = stored.findVersion(name, baseVersion).orElse(null);
-        ConfigEntry next = ProposedVersion.of(stored, name, write).orElse(null);
-        if ((base == null && baseVersion != 0)
-                || (next == null
-                        && !write.change().hasDelete()
-                        && !write.change().hasApply())) {
+        Optional<ConfigEntry> proposed = RequestedWrite.proposed(stored, edit);
+        if ((base == null && baseVersion != 0) || proposed.isEmpty()) {
             diff.addDetails("A version that the request refers to is gone, so there is no diff.");
             return;
         }
-        summary(diff, base, next);
+        ConfigEntry next = proposed.filter(version -> !version.getDeleted()).orElse(null);
+        summary(diff, edit, base, next);
         if (next != null) {
             metadata(diff, base == null ? ConfigEntry.getDefaultInstance() : base, next);
         }
-        if (write.isSecret(stored, name) || formerSecrets.test(name)) {
+        if (RequestedWrite.isSecret(stored, edit) || formerSecrets.test(name)) {
             if (revealedTo == null) {
                 diff.setMasked(true);
                 return;
@@ -114,19 +118,17 @@ final class RequestDiffs {
                 next == null ? ByteString.EMPTY : next.getContent());
     }
 
-    private void summary(ReviewDiff.Builder diff, @Nullable ConfigEntry base, @Nullable ConfigEntry next) {
-        ReviewChange change = write.change();
-        if (change.getApply().getForce()) {
+    private void summary(ReviewDiff.Builder diff, Edit edit, @Nullable ConfigEntry base, @Nullable ConfigEntry next) {
+        if (write.change().getApply().getForce()) {
             diff.addDetails("The change is forced, so it may break references.");
         }
         if (next == null) {
             diff.addDetails("Deletes the entry.");
-        } else if (change.hasRollback()) {
+        } else if (edit instanceof Edit.Restore) {
             diff.addDetails("Rolls back to version " + next.getVersion() + ".");
-        } else if (change.hasPromoteGray()) {
+        } else if (edit instanceof Edit.EndCanary) {
             diff.addDetails("Promotes canary version " + next.getVersion() + " to all instances.");
-        } else if (change.hasStartGray()) {
-            ConfigStartGrayRequest start = change.getStartGray();
+        } else if (edit instanceof Edit.Canary(_, ConfigStartGrayRequest start)) {
             String audience =
                     start.hasRule() ? instances(start.getRule()) : "the instances of the active canary release";
             diff.addDetails((start.hasDraft()
@@ -197,17 +199,17 @@ final class RequestDiffs {
         }
     }
 
-    private void schema(ReviewDiff.Builder diff, EntryName target) {
+    private void schema(ReviewDiff.Builder diff, EntryName target, ByteString next, boolean forced) {
         ByteString old = row(target, RecordKind.CONFIG_SCHEMA)
                 .map(value ->
                         StoredRequest.parse(ConfigSchemaRecord.parser(), value).getSchema())
                 .orElse(ByteString.EMPTY);
-        ByteString next = write.schema(target);
+        
         diff.addDetails(
                 next.isEmpty()
                         ? "Detaches the schema."
                         : "Attaches a schema"
-                                + (write.change().getSetSchema().getForce()
+                                + (forced
                                         ? ", even if existing content violates it."
                                         : "."));
         unified(
@@ -218,17 +220,13 @@ final class RequestDiffs {
                 next);
     }
 
-    private void retention(ReviewDiff.Builder diff, EntryName target) {
-        String old = row(target, RecordKind.CONFIG_POLICY)
+    private void retention(ReviewDiff.Builder diff, Edit.Retain edit) {
+String old = row(edit.name(), RecordKind.CONFIG_POLICY)
                 .map(value -> StoredRequest.parse(ConfigPolicyRecord.parser(), value))
                 .map(policy -> retention(policy.getMaxVersions(), policy.getMaxAgeMs()))
                 .orElse("the default");
-        ConfigSetRetentionRequest request = write.change().getSetRetention();
-        String next = request.hasRetention()
-                ? retention(
-                        request.getRetention().getMaxVersions(),
-                        request.getRetention().getMaxAgeMs())
-                : "the default";
+        ConfigRetention kept = edit.retention();
+String next = kept == null ? "the default" : retention(kept.getMaxVersions(), kept.getMaxAgeMs());
         diff.addDetails("Retention: " + old + " becomes " + next + ".");
     }
 

@@ -1,98 +1,54 @@
 package dev.store.server.configuration.release.review;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
-import dev.store.api.v1.ConfigApplyRequest;
-import dev.store.api.v1.ConfigDeletion;
+import dev.store.server.configuration.release.ChangeSet;
+import dev.store.server.configuration.release.ChangeSets;
 import dev.store.api.v1.ConfigDraft;
-import dev.store.api.v1.ConfigGrpc;
-import dev.store.api.v1.ConfigKey;
-import dev.store.api.v1.ConfigSchemaChange;
-import dev.store.api.v1.ReviewChange;
-import dev.store.api.v1.ReviewTarget;
-import dev.store.raft.Caller;
-import dev.store.raft.keyspace.RecordKind;
-import dev.store.raft.v1.ConfigRecord;
+import dev.store.api.v1.ConfigEntry;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
+import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.model.ConfigRequests;
+import dev.store.server.configuration.release.DraftFormats;
+import dev.store.server.configuration.release.Edit;
+import dev.store.server.configuration.release.EmergencyOverride;
 import dev.store.server.configuration.model.EntryName;
-import dev.store.server.configuration.model.StaleRequests;
-import dev.store.server.configuration.release.ConfigWrites;
-import dev.store.server.configuration.release.OptimisticTxnRunner.Change;
-import io.grpc.MethodDescriptor;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import com.google.protobuf.Message;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.IntStream;
-import java.util.stream.Stream;
-
-/**
- * The write that a change request holds, with the properties that all kinds of writes share.
- *
- * @param request the message that is set in the change
- * @param targets the entries or groups that the write changes; not validated
- */
-record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targets) {
-    static RequestedWrite of(ReviewChange change) {
-        List<ConfigKey> targets = switch (change.getWriteCase()) {
-            case PUBLISH ->
-                change.getPublish().getDraftsList().stream()
-                        .map(ConfigDraft::getKey)
-                        .toList();
-            case DELETE ->
-                change.getDelete().getDeletionsList().stream()
-                        .map(ConfigDeletion::getKey)
-                        .toList();
-            case PURGE -> List.of(change.getPurge().getKey());
-            case ROLLBACK -> List.of(change.getRollback().getKey());
-            case START_GRAY ->
-                List.of(
-                        change.getStartGray().hasDraft()
-                                ? change.getStartGray().getDraft().getKey()
-                                : change.getStartGray().getKey());
-            case PROMOTE_GRAY -> List.of(change.getPromoteGray().getKey());
-            case SET_SCHEMA ->
-                key(change.getSetSchema().getGroup(), change.getSetSchema().getName());
-            case DELETE_SCHEMA ->
-                key(
-                        change.getDeleteSchema().getGroup(),
-                        change.getDeleteSchema().getName());
-            case SET_RETENTION ->
-                key(
-                        change.getSetRetention().getGroup(),
-                        change.getSetRetention().getName());
-            case APPLY -> keys(change.getApply());
-            case WRITE_NOT_SET -> throw noWrite();
-        };
-        return new RequestedWrite(
-                change, (Message) change.getAllFields().values().iterator().next(), targets);
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.api.v1.ReviewChange;
+import dev.store.api.v1.ReviewTarget;
+import dev.store.server.configuration.model.StaleRequests;
+/** The write that a change request holds: the request as it is stored, and its change set. */
+record RequestedWrite(ReviewChange change, ChangeSet changes) {
+    /** Fails if the write is malformed. */
+    static RequestedWrite of(String namespace, ReviewChange change) {
+        return new RequestedWrite(change, switch (change.getWriteCase()) {
+            case PUBLISH -> ChangeSets.publish(namespace, change.getPublish());
+            case DELETE -> ChangeSets.delete(namespace, change.getDelete());
+            case PURGE -> ChangeSets.purge(namespace, change.getPurge());
+            case ROLLBACK -> ChangeSets.rollback(namespace, change.getRollback());
+            case START_GRAY -> ChangeSets.startGray(namespace, change.getStartGray());
+            case PROMOTE_GRAY -> ChangeSets.promoteGray(namespace, change.getPromoteGray());
+            case SET_SCHEMA -> ChangeSets.setSchema(namespace, change.getSetSchema());
+            case DELETE_SCHEMA -> ChangeSets.deleteSchema(namespace, change.getDeleteSchema());
+            case SET_RETENTION -> ChangeSets.setRetention(namespace, change.getSetRetention());
+            case APPLY -> ChangeSets.apply(namespace, change.getApply());
+            case WRITE_NOT_SET -> throw ConfigRequests.invalid("change", "", "a write, such as publish");
+        });
     }
 
-    private static List<ConfigKey> key(String group, String name) {
-        return List.of(ConfigKey.newBuilder().setGroup(group).setName(name).build());
+    List<Edit> edits() {
+        return changes.edits();
     }
 
-    private static List<ConfigKey> keys(ConfigApplyRequest release) {
-        List<ConfigKey> keys = new ArrayList<>();
-        release.getDraftsList().forEach(draft -> keys.add(draft.getKey()));
-        release.getDeletionsList().forEach(deletion -> keys.add(deletion.getKey()));
-        release.getSchemasList().forEach(schema -> keys.addAll(key(schema.getGroup(), schema.getName())));
-        return keys;
-    }
-
-    /** The targets as a request lists them, without their base versions. */
+    /** The targets as a request lists them, in the order of the edits and without their base versions. */
     List<ReviewTarget> reviewTargets() {
-        int firstSchema = targets.size() - change.getApply().getSchemasCount();
-        return IntStream.range(0, targets.size())
-                .mapToObj(i -> ReviewTarget.newBuilder()
-                        .setGroup(targets.get(i).getGroup())
-                        .setName(targets.get(i).getName())
-                        .setSchema(i >= firstSchema)
-                        .build())
+        return edits().stream()
+                .map(edit -> ReviewTarget.newBuilder().setGroup(edit.name().group()).setName(edit.name().name())
+                        .setSchema(change.hasApply() && edit.isSchema()).build())
                 .toList();
     }
 
@@ -101,145 +57,78 @@ record RequestedWrite(ReviewChange change, Message request, List<ConfigKey> targ
         return StaleRequests.kindOf(kind(), target);
     }
 
-    /** The schema that the write attaches to a target; empty if it attaches none. */
-    ByteString schema(EntryName target) {
-        return change.getApply().getSchemasList().stream()
-                .filter(schema -> schema.getGroup().equals(target.group())
-                        && schema.getName().equals(target.name()))
-                .map(ConfigSchemaChange::getSchema)
-                .findFirst()
-                .orElse(change.getSetSchema().getSchema());
-    }
-
     /** Whether both writes make the same change, whatever their authors and comments. */
     boolean isSameChange(RequestedWrite other) {
-        return withoutAttribution().equals(other.withoutAttribution());
-    }
-
-    private Message withoutAttribution() {
-        Message.Builder rest = request.toBuilder();
-        Stream.of("author", "comment", "operation", "namespace")
-                .map(request.getDescriptorForType()::findFieldByName)
-                .filter(Objects::nonNull)
-                .forEach(rest::clearField);
-        return rest.build();
-    }
-
-    private static StoreException noWrite() {
-        return ConfigRequests.invalid("change", "", "a write, such as publish");
+        return edits().equals(other.edits()) && changes.allowed().equals(other.changes.allowed())
+                && changes.options().equals(other.changes.options()) && Objects.equals(changes.step(), other.changes.step());
     }
 
     /** The action that a kind of request needs on each target. */
     static AccessAction action(String kind) {
-        return StaleRequests.baseRecord(kind) == RecordKind.CONFIG && !kind.equals("purge")
-                ? AccessAction.ACCESS_ACTION_WRITE
-                : AccessAction.ACCESS_ACTION_MANAGE;
+        return StaleRequests.baseRecord(kind) == RecordKind.CONFIG && !kind.equals("purge") ? AccessAction.ACCESS_ACTION_WRITE : AccessAction.ACCESS_ACTION_MANAGE;
     }
 
     /** A step of a plan has the kind of the single write that would make the same change, if there is one. */
     String kind() {
-        ConfigApplyRequest step = change.getApply();
-        if (change.hasApply() && step.getDraftsCount() == targets.size()) {
+        if (change.hasApply() && edits().stream().allMatch(Edit.Put.class::isInstance)) {
             return "publish";
-        }
-        if (change.hasApply() && step.getDeletionsCount() == targets.size()) {
+        } else if (change.hasApply() && edits().stream().allMatch(Edit.Delete.class::isInstance)) {
             return "delete";
-        }
-        if (change.hasApply() && targets.size() == 1) {
-            return step.getSchemas(0).getSchema().isEmpty() ? "delete_schema" : "set_schema";
+        } else if (edits().size() == 1 && edits().getFirst().isSchema()) {
+            return edits().getFirst() instanceof Edit.Attach ? "set_schema" : "delete_schema";
         }
         return change.getWriteCase().name().toLowerCase(Locale.ROOT);
     }
 
-    /** The method that makes this write directly, if that is an administrative action. */
-    Optional<MethodDescriptor<?, ?>> adminMethod() {
-        return switch (change.getWriteCase()) {
-            case PURGE -> Optional.of(ConfigGrpc.getPurgeMethod());
-            case SET_SCHEMA -> Optional.of(ConfigGrpc.getSetSchemaMethod());
-            case DELETE_SCHEMA -> Optional.of(ConfigGrpc.getDeleteSchemaMethod());
-            case SET_RETENTION -> Optional.of(ConfigGrpc.getSetRetentionMethod());
-            case PUBLISH, DELETE, ROLLBACK, START_GRAY, PROMOTE_GRAY, APPLY, WRITE_NOT_SET -> Optional.empty();
-        };
+    /** Whether the call that makes this write directly is an administrative action. */
+    boolean isAdministrative() {
+        return !change.hasApply() && action(kind()) == AccessAction.ACCESS_ACTION_MANAGE;
     }
 
-    /** The request with its namespace, which a change may leave empty. */
-    Message requestIn(String namespace) {
-        return request.toBuilder()
-                .setField(request.getDescriptorForType().findFieldByName("namespace"), namespace)
-                .build();
+    /** Whether the entry of an edit is secret, or becomes secret through it. */
+    static boolean isSecret(ConfigKeyspaceReader stored, Edit edit) {
+        return stored.find(edit.name()).filter(ConfigRecord::getSecret).isPresent() || edit.content().filter(ConfigDraft::getSecret).isPresent();
     }
 
-    /** The value of a string field; empty if this kind of write has no such field. */
-    String text(String name) {
-        var field = request.getDescriptorForType().findFieldByName(name);
-        return field == null ? "" : (String) request.getField(field);
+    boolean hasSecretContent(ConfigKeyspaceReader stored) {
+        return edits().stream().anyMatch(edit -> edit.content().isPresent() && isSecret(stored, edit));
     }
 
-    /** The harms that the write may do. */
-    List<String> allow() {
-        var field = request.getDescriptorForType().findFieldByName("allow");
-        return field == null
-                ? List.of()
-                : ((List<?>) request.getField(field))
-                        .stream().map(String.class::cast).toList();
-    }
-
-    /** The new content of entries. */
-    List<ConfigDraft> drafts() {
-        if (change.hasApply()) {
-            return change.getApply().getDraftsList();
+    /** The version that an edit would release. Empty if it releases none, or if the version that it names is gone. A stored secret is masked. */
+    static Optional<ConfigEntry> proposed(ConfigKeyspaceReader stored, Edit edit) {
+        EntryName name = edit.name();
+        ConfigRecord head = stored.find(name).orElse(ConfigRecord.getDefaultInstance());
+        ConfigDraft draft = edit.content().orElse(null);
+        if (draft != null) {
+            ConfigEntry current = stored.findVersion(name, head.getNewestVersion()).filter(newest -> !newest.getDeleted()).orElse(null);
+            ConfigEntry.Builder next = ConfigEntry.newBuilder()
+                    .setType(DraftFormats.wanted(DraftFormats.inherit(draft, current)))
+                    .setContent(draft.getContent())
+                    .putAllLabels(draft.getLabelsMap())
+                    .setDescription(draft.getDescription())
+                    .setSecret(isSecret(stored, edit));
+            DraftFormats.keepMetadata(draft, current, next);
+            return Optional.of(next.build());
         }
-        return change.getStartGray().hasDraft()
-                ? List.of(change.getStartGray().getDraft())
-                : change.getPublish().getDraftsList();
-    }
-
-    /** The entries that the write deletes. */
-    List<ConfigDeletion> deletions() {
-        var field = request.getDescriptorForType().findFieldByName("deletions");
-        return field == null
-                ? List.of()
-                : ((List<?>) request.getField(field))
-                        .stream().map(ConfigDeletion.class::cast).toList();
-    }
-
-    /** Whether an entry is secret, or becomes secret through this write. */
-    boolean isSecret(ConfigKeyspaceReader stored, EntryName name) {
-        return stored.find(name).filter(ConfigRecord::getSecret).isPresent()
-                || drafts().stream()
-                        .anyMatch(draft -> draft.getSecret() && draft.getKey().equals(name.toKey()));
+        return switch (edit) {
+            case Edit.Restore restore -> stored.findVersion(name, restore.version());
+            case Edit.Canary _, Edit.EndCanary _ -> stored.findVersion(name, head.getGrayVersion());
+            case Edit.Delete _ -> Optional.of(ConfigEntry.newBuilder().setDeleted(true).build());
+            case Edit.Put _, Edit.Attach _, Edit.Detach _, Edit.Retain _, Edit.Purge _ -> Optional.empty();
+        };
     }
 
     /** Rejects the fields that make no sense in a change request. */
     void validate(String namespace) {
-        if (!text("namespace").isEmpty() && !text("namespace").equals(namespace)) {
-            throw ConfigRequests.invalid("namespace of the change", text("namespace"), "empty, or " + namespace);
-        }
-        if (change.getPublish().getDryRun()
-                || change.getSetSchema().getDryRun()
-                || change.getPurge().getDryRun()) {
+        Message request = changes.request();
+        String named = (String) request.getField(request.getDescriptorForType().findFieldByName("namespace"));
+        if (!named.isEmpty() && !named.equals(namespace)) {
+            throw ConfigRequests.invalid("namespace of the change", named, "empty, or " + namespace);
+        } else if (change.getPublish().getDryRun() || change.getSetSchema().getDryRun() || change.getPurge().getDryRun()) {
             throw ConfigRequests.invalid("dry_run", "true", "false in a change request");
+        } else if (!EmergencyOverride.reason(request).isEmpty()) {
+            throw ConfigRequests.invalid("override_reason", EmergencyOverride.reason(request), "none in a change request");
         }
-        if (!EmergencyOverride.reason(request).isEmpty()) {
-            throw ConfigRequests.invalid(
-                    "override_reason", EmergencyOverride.reason(request), "none in a change request");
-        }
-    }
-
-    /** Validates the write, and prepares it on behalf of its requester or its approver. */
-    Change<?> prepare(ConfigWrites writes, Caller caller) {
-        return switch (change.getWriteCase()) {
-            case PUBLISH -> writes.publish(caller, change.getPublish());
-            case DELETE -> writes.delete(caller, change.getDelete());
-            case PURGE -> writes.purge(caller, change.getPurge());
-            case ROLLBACK -> writes.rollback(caller, change.getRollback());
-            case START_GRAY -> writes.startGray(caller, change.getStartGray());
-            case PROMOTE_GRAY -> writes.promoteGray(caller, change.getPromoteGray());
-            case SET_SCHEMA -> writes.setSchema(caller, change.getSetSchema());
-            case DELETE_SCHEMA -> writes.deleteSchema(caller, change.getDeleteSchema());
-            case SET_RETENTION -> writes.setRetention(caller, change.getSetRetention());
-            case APPLY -> writes.apply(caller, change.getApply());
-            case WRITE_NOT_SET -> throw noWrite();
-        };
+        ConfigRequests.between("release.steps in a change request", change.getApply().getRelease().getSteps(), 0, 1);
     }
 }

@@ -1,5 +1,6 @@
 package dev.store.server.configuration.release.review;
 
+import dev.store.server.configuration.model.LocalRead;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ResponseHeader;
@@ -11,14 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
 /** The dependencies that all calls of the review service share. */
-record ReviewContext(ConfigContext config, ConfigWrites writes, Reviewers reviewers, RequestContents contents) {
+record ReviewContext(ConfigContext config,  Reviewers reviewers, RequestContents contents) {
     /** Computes on this member's keyspace once it has a revision. */
     <T> CompletableFuture<T> read(Caller caller, long revision, Function<KeyspaceView, T> read) {
-        ReadOptions local = ReadOptions.newBuilder()
-                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-                .setAtLeastRevision(revision)
-                .build();
-        return config.records().reads().compute(caller, local, read);
+        
+        return config.records().reads().compute(caller, LocalRead.at(revision), read);
     }
 
     ResponseHeader header(long revision) {

@@ -55,7 +55,7 @@ public final class ReviewService implements BindableService {
             MethodPermission.writes((permissions, caller, request) -> {
                 permissions.requireSome(KIND, caller.namespace());
                 if (request.getChange().getWriteCase() != ReviewChange.WriteCase.WRITE_NOT_SET) {
-                    RequestedWrite write = RequestedWrite.of(request.getChange());
+                    RequestedWrite write = RequestedWrite.of(caller.namespace(), request.getChange());
                     for (ReviewTarget target : write.reviewTargets()) {
                         permissions.require(ConfigPermissions.permission(
                                 RequestedWrite.action(write.kindOf(target)),
@@ -69,7 +69,7 @@ public final class ReviewService implements BindableService {
     public ReviewService(ConfigContext config) {
         this.context = new ReviewContext(
                 config,
-                new ConfigWrites(config),
+                
                 new Reviewers(config.authorizer()),
                 new RequestContents(config.secrets()));
     }
@@ -114,13 +114,12 @@ public final class ReviewService implements BindableService {
     private CompletableFuture<ReviewSubmitResponse> submit(Caller caller, ReviewSubmitRequest request) {
         return runner().run(
                         caller,
-                        new Submission(context, caller, RequestedWrite.of(request.getChange()), request.getReplace()));
+                        new Submission(context, caller, RequestedWrite.of(caller.namespace(), request.getChange()), request.getReplace()));
     }
 
     private CompletableFuture<ReviewDecisionResponse> approve(Caller caller, ReviewDecisionRequest request) {
         ConfigRequests.text("comment", request.getComment());
-        Approval approval = new Approval(context, caller, request);
-        return runner().run(caller, approval, approval);
+        return runner().run(caller, new Approval(context, caller, request));
     }
 
     private CompletableFuture<ReviewDecisionResponse> reject(Caller caller, ReviewDecisionRequest request) {
@@ -193,8 +192,8 @@ public final class ReviewService implements BindableService {
                         context.config().secrets(),
                         request.getReveal() ? caller : null,
                         RequestContents.formerSecrets(view, stored));
-                for (ReviewTarget target : response.getRequest().getTargetsList()) {
-                    response.addDiffs(diffs.of(caller.namespace(), target));
+                for (int i = 0; i < write.edits().size(); i++) {
+response.addDiffs(diffs.of(write.edits().get(i), response.getRequest().getTargets(i).getBaseVersion()));
                 }
             }
             return response.build();

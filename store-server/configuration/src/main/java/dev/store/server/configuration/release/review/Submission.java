@@ -1,5 +1,6 @@
 package dev.store.server.configuration.release.review;
 
+import dev.store.server.configuration.release.Evaluation;
 import dev.store.api.Limits;
 import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
@@ -28,17 +29,17 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Stores a change request. The write is planned as if it were made now, which runs all its checks, and the plan is discarded. */
+/** Stores a change request. Its write is evaluated as if it were made now, which runs all its checks. */
 final class Submission implements Change<ReviewSubmitResponse> {
     private static final int NAMED_GROUPS = 10;
 
-    /** The warnings about references, which are not stored, because they depend on the reader and on other entries. */
-    private volatile List<String> references = List.of();
+    /** The warnings that are not stored, because they depend on the reader and on other entries. */
+private volatile List<String> unstored = List.of();
 
     private final ReviewContext context;
     private final Caller caller;
     private final RequestedWrite write;
-    private final Change<?> trial;
+    
     private final boolean replace;
 
     /** The requests that the latest attempt withdraws. */
@@ -51,30 +52,21 @@ final class Submission implements Change<ReviewSubmitResponse> {
         this.context = context;
         this.caller = caller;
         this.write = write;
-        this.trial = write.prepare(context.writes(), caller);
+        
         Reviewers.requireAuthenticated(caller, "submit");
     }
 
     @Override
     public CompletableFuture<Plan<ReviewSubmitResponse>> plan(long revision) {
-        return trial.plan(revision)
-                .thenApply(this::writable)
-                .thenCompose(plan -> plan.command() == null
-                        ? CompletableFuture.completedFuture(Plan.unchanged(ReviewSubmitResponse.newBuilder()
-                                .setHeader(context.header(revision))
-                                .build()))
-                        : context.read(caller, revision, view -> submit(view, revision)));
-    }
-
-    private Plan<?> writable(Plan<?> plan) {
-        RecordCommand command = plan.command();
-        if (command != null) {
-            context.config().copies().requireWritable(caller, command);
-        }
-        return plan;
+        return context.config().computeFresh(caller, this::submit);
     }
 
     private Plan<ReviewSubmitResponse> submit(KeyspaceView view, long checked) {
+        Evaluation trial = Evaluation.of(context.config(), caller, write.changes(), view, checked);
+        if (!trial.changesAnything()) {
+            return Plan.unchanged(ReviewSubmitResponse.newBuilder().setHeader(context.header(checked)).build());
+        }
+        unstored = trial.warnings();
         List<StoredRequest> all = StoredRequest.all(view, caller.namespace());
         List<StoredRequest> earlier = replace ? EarlierPlans.overlapping(all, caller, write) : List.of();
         if (earlier.size() == 1 && EarlierPlans.isCurrent(view, context.contents(), earlier.get(0), write)) {
@@ -87,11 +79,11 @@ final class Submission implements Change<ReviewSubmitResponse> {
         requireRoom(all.stream()
                 .filter(other -> other.isOpen() && !withdrawn.contains(other.id()))
                 .toList());
-        return Plan.of(store(command, view, all, checked));
+        return Plan.of(store(command, view, all, checked, trial));
     }
 
     /** @param checked the write was checked against a state that is at least as new as this revision */
-    private RecordCommand store(RecordCommand command, KeyspaceView view, List<StoredRequest> all, long checked) {
+    private RecordCommand store(RecordCommand command, KeyspaceView view, List<StoredRequest> all, long checked, Evaluation trial) {
         // The highest id is always stored, unless the namespace was deleted.
         VersionFloors floors = VersionFloors.of(view, caller.namespace());
         long next = 1
@@ -119,10 +111,10 @@ final class Submission implements Change<ReviewSubmitResponse> {
                         .filter(Secrets::isAboutSecrecy)
                         .toList());
         ReferenceWarnings warnings = new ReferenceWarnings(context.config(), caller, view);
-        new HarmCheck(write.allow(), false)
+        new HarmCheck(write.changes().allowed(), false)
                 .add(Harm.UNREVIEWED_REFERENCES, warnings.bypasses(write))
                 .enforce();
-        references = warnings.about(write, view.revision());
+        unstored = Stream.concat(trial.warnings().stream(), warnings.about(write, view.revision()).stream()).toList();
         List<StoredRequest> closed = all.stream().filter(old -> !old.isOpen()).toList();
         closed.subList(0, Math.max(0, closed.size() - Limits.CLOSED_CHANGE_REQUESTS))
                 .forEach(old -> command.delete(StoredRequest.key(old.id())));
@@ -139,8 +131,8 @@ final class Submission implements Change<ReviewSubmitResponse> {
                         .setKind(write.kind())
                         .setRequester(caller.principal())
                         .setRequesterName(caller.claims().displayName())
-                        .setAuthor(write.text("author"))
-                        .setComment(write.text("comment")))
+                        .setAuthor(write.changes().author())
+                        .setComment(write.changes().comment()))
                 .addAllRequesterLineage(context.reviewers().lineage(caller.principal()))
                 .setOfPlan(write.change().hasApply())
                 .setFromAddress(caller.address())
@@ -202,7 +194,7 @@ final class Submission implements Change<ReviewSubmitResponse> {
                 .setHeader(context.header(revision))
                 .setRequest(stored.toProto())
                 .addAllWarnings(
-                        Stream.of(stored.record().getWarningsList(), trial.warnings(), references, approvers(stored))
+                        Stream.of(stored.record().getWarningsList(), unstored, approvers(stored))
                                 .flatMap(Collection::stream)
                                 .distinct()
                                 .toList());

@@ -1,5 +1,6 @@
 package dev.store.server.configuration.content.format;
 
+import dev.store.api.internal.Sha256;
 import static dev.store.server.testing.ConfigCalls.config;
 import static dev.store.server.testing.ConfigCalls.publish;
 import static dev.store.server.testing.ConfigMessages.key;
@@ -20,7 +21,6 @@ import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.configuration.OneConfigNode;
 import dev.store.server.configuration.content.schema.JsonSchema;
-import dev.store.server.configuration.release.Publication;
 import dev.store.server.testing.SharesNode;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
@@ -40,7 +40,7 @@ class LargeTreesTest extends OneConfigNode {
         return ConfigEntry.newBuilder()
                 .setType(ConfigType.CONFIG_TYPE_YAML)
                 .setContent(bytes)
-                .setChecksum(Publication.sha256(bytes))
+                .setChecksum(ByteString.copyFrom(Sha256.newDigest().digest(bytes.toByteArray())))
                 .build();
     }
 

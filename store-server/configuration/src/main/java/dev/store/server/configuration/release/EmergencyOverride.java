@@ -1,4 +1,4 @@
-package dev.store.server.configuration.release.review;
+package dev.store.server.configuration.release;
 
 import com.google.protobuf.Message;
 import dev.store.api.error.ErrorCode;
@@ -24,30 +24,32 @@ public final class EmergencyOverride implements Clearance {
 
     private final ConfigContext context;
     private final Caller caller;
-    private final String method;
+    private final ChangeSet changes;
+private final String method;
     private final Message request;
 
     /** Whether the latest attempt, which is the one that takes effect, has passed a rule. */
     private volatile boolean used;
 
-    public EmergencyOverride(ConfigContext context, Caller caller, String method, Message request) {
-        this.context = context;
-        this.caller = caller;
-        this.method = method;
-        this.request = request;
-    }
+    EmergencyOverride(ConfigContext context, Caller caller, ChangeSet changes) {
+this.context = context;
+this.caller = caller;
+this.changes = changes;
+this.method = changes.method().getFullMethodName();
+this.request = changes.request();
+}
 
     /** The reason that a write request gives; empty if it is no override. */
     public static String reason(Message request) {
         return (String) request.getField(request.getDescriptorForType().findFieldByName(FIELD));
     }
 
-    public <T> CompletableFuture<T> run(Change<T> write) {
+    CompletableFuture<Written> run() {
         ConfigRequests.text(FIELD, reason(request));
         if (reason(request).isBlank()) {
             throw ConfigRequests.invalid(FIELD, reason(request), "the reason for the override");
         }
-        return context.txnRunner().run(caller, audited(write), this).whenComplete((response, failure) -> {
+        return context.txnRunner().run(caller, new ChangeSetWrite(context, caller, changes, this)).whenComplete((response, failure) -> {
             ErrorCode code =
                     failure == null ? null : GrpcErrors.fromGrpc(failure).code();
             if (used && code != null && code.outcome() == ErrorCode.Outcome.UNKNOWN) {
@@ -56,22 +58,12 @@ public final class EmergencyOverride implements Clearance {
         });
     }
 
-    private <T> Change<T> audited(Change<T> write) {
-        return new Change<>() {
-            @Override
-            public CompletableFuture<OptimisticTxnRunner.Plan<T>> plan(long revision) {
-                return write.plan(revision);
-            }
-
-            @Override
-            public T response(CommandResult result) {
-                if (used) {
-                    context.authorizer().recordAdminAction(caller, method, request, result.getRevision());
-                }
-                return write.response(result);
-            }
-        };
-    }
+    @Override
+public void committed(long revision) {
+if (used) {
+context.authorizer().recordAdminAction(caller, method, request, revision);
+}
+}
 
     @Override
     public @Nullable Stamp admit(List<EntryName> ruled) {

@@ -1,0 +1,25 @@
+package dev.store.cli.configuration;
+
+import picocli.CommandLine.Command;
+import picocli.CommandLine;
+import dev.store.cli.command.Context;
+import dev.store.cli.command.GroupCommand;
+/** The {@code store config release} command group: list, show, abort and roll back staged releases. */
+@Command(name = "release", header = "List, show, abort and roll back staged releases.",
+        description = "To start a staged release, add --stages to `store config apply` or `store config promote`.",
+        synopsisSubcommandLabel = "COMMAND",
+        footer = {"", "Examples:", "  store config apply config --stages 1,10%%,all --yes", "  store config release list", "  store config release rollback 7"})
+final class ConfigReleaseCommands extends GroupCommand {
+    private ConfigReleaseCommands(Context context) {
+        super(context);
+    }
+
+    /** Builds {@code store config release} with its subcommands. */
+    static CommandLine tree(Context context) {
+        return new CommandLine(new ConfigReleaseCommands(context))
+                .addSubcommand(new ConfigReleaseList(context))
+                .addSubcommand(new ConfigReleaseShow(context))
+                .addSubcommand(new ConfigReleaseAbort(context))
+                .addSubcommand(new ConfigReleaseRollback(context));
+    }
+}

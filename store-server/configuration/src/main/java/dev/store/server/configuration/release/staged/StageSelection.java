@@ -1,0 +1,107 @@
+package dev.store.server.configuration.release.staged;
+
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.stream.Collectors;
+import java.util.Comparator;
+import dev.store.api.v1.ConfigHealth;
+import dev.store.api.v1.ConfigReceipt;
+import dev.store.api.v1.ConfigReleaseInstance;
+import dev.store.api.v1.ConfigStage;
+import java.util.HashMap;
+import dev.store.api.plan.HealthGate;
+import java.util.function.IntPredicate;
+import dev.store.api.Limits;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import dev.store.server.peer.v1.ReleaseSubscriber;
+import java.util.Set;
+/**
+ * Chooses the instances of a stage. A count applies to each changed entry, so that no entry reaches a later stage untested. A percentage
+ * applies to each service's subscribers of each entry, so that every service tries the release before all its instances get it.
+ */
+final class StageSelection {
+    /** All subscriptions of one instance. */
+    private record Candidate(ConfigReleaseInstance state, BitSet entries) {
+        Candidate merge(Candidate other) {
+            BitSet both = (BitSet) entries.clone();
+            both.or(other.entries);
+            return new Candidate(state.toBuilder().setReady(state.getReady() && other.state.getReady()).build(), both);
+        }
+    }
+
+    /** A failure shows best on an instance that is in order now, whose health Store knows, and that has many of the entries. */
+    private static final Comparator<Candidate> PREFERRED = Comparator.comparing((Candidate one) -> !one.state.getReady())
+            .thenComparing(one -> one.state.getHealth() != ConfigHealth.CONFIG_HEALTH_HEALTHY)
+            .thenComparing(one -> -one.entries.cardinality())
+            .thenComparing(one -> one.state.getId());
+
+    private final List<Candidate> candidates;
+
+    StageSelection(List<ReleaseSubscriber> subscribers) {
+        Map<String, Candidate> byId = new HashMap<>();
+        for (ReleaseSubscriber subscriber : subscribers) {
+            ConfigReceipt status = subscriber.getStatus();
+            ConfigReleaseInstance state = ConfigReleaseInstance.newBuilder()
+                    .setId(status.getInstance().getId())
+                    .setHealth(status.getHealth())
+                    .setReady(HealthGate.isRunning(status) && status.getHealth() != ConfigHealth.CONFIG_HEALTH_CRITICAL)
+                    .build();
+            byId.merge(state.getId(), new Candidate(state, BitSet.valueOf(subscriber.getEntries().asReadOnlyByteBuffer())), Candidate::merge);
+        }
+        candidates = byId.values().stream().sorted(PREFERRED).toList();
+    }
+
+    /** The number of entries that any instance subscribes to. */
+    int coveredEntries() {
+        BitSet all = new BitSet();
+        candidates.forEach(one -> all.or(one.entries));
+        return all.cardinality();
+    }
+
+    /** Whether an instance subscribes that is not among these. */
+    boolean hasOthers(List<ConfigReleaseInstance> instances) {
+        Set<String> ids = instances.stream().map(ConfigReleaseInstance::getId).collect(Collectors.toSet());
+        return !candidates.stream().allMatch(one -> ids.contains(one.state.getId()));
+    }
+
+    /** The instances that must pass a stage. They include those of the earlier stages. */
+    List<ConfigReleaseInstance> of(ConfigStage stage, List<ConfigReleaseInstance> earlier) {
+        Map<String, ConfigReleaseInstance> chosen = new LinkedHashMap<>();
+        earlier.forEach(instance -> chosen.put(instance.getId(), instance));
+        Collection<List<Candidate>> pools = stage.hasPercent()
+                ? candidates.stream().collect(Collectors.groupingBy(one -> HealthGate.service(one.state.getId()))).values()
+                : List.of(candidates);
+        pools.forEach(pool -> choose(stage, pool, chosen));
+        // An instance that has passed a stage is in order now, whatever it was before.
+        candidates.forEach(one -> chosen.computeIfPresent(one.state.getId(), (_, _) -> one.state));
+        return chosen.values().stream().limit(Limits.CONFIG_STAGE_INSTANCES).toList();
+    }
+
+    /** An instance that is not in order would hold the stage, so it is chosen only for an entry that no instance has tested. */
+    private void choose(ConfigStage stage, List<Candidate> pool, Map<String, ConfigReleaseInstance> chosen) {
+        Multiset<Integer> subscribers = HashMultiset.create();
+        Multiset<Integer> selected = HashMultiset.create();
+        BitSet tested = new BitSet();
+        for (Candidate one : candidates) {
+            if (one.state.getReady() || chosen.containsKey(one.state.getId())) {
+                tested.or(one.entries);
+            }
+        }
+        pool.forEach(one -> one.entries.stream().forEach(subscribers::add));
+        pool.stream().filter(one -> chosen.containsKey(one.state.getId())).forEach(one -> one.entries.stream().forEach(selected::add));
+        for (Candidate one : pool) {
+            IntPredicate needed = entry -> one.state.getReady()
+                    ? selected.count(entry) < (stage.hasPercent() ? Math.ceilDiv(subscribers.count(entry) * stage.getPercent(), 100) : stage.getInstances())
+                    : !tested.get(entry);
+            if (!chosen.containsKey(one.state.getId()) && one.entries.stream().anyMatch(needed)) {
+                chosen.put(one.state.getId(), one.state);
+                one.entries.stream().forEach(selected::add);
+                tested.or(one.entries);
+            }
+        }
+    }
+}
