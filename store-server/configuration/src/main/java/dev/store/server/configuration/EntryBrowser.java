@@ -64,6 +64,7 @@ final class EntryBrowser {
             page.add(
                     state.name(),
                     state.record(),
+state.modRevision(),
                     () -> Objects.requireNonNull(state.exists() ? state.newest() : state.canary())
                             .entry());
         }
@@ -77,7 +78,7 @@ final class EntryBrowser {
                     record.getGrayVersion() != 0 && (record.getDeleted() || record.getNewestVersion() == 0);
             long shown = onlyCanary ? record.getGrayVersion() : record.getNewestVersion();
             if (shown != 0) {
-                page.add(head.name(), record, () -> stored.version(head.name(), shown));
+                page.add(head.name(), record, head.revision(), () -> stored.version(head.name(), shown));
             }
             return true;
         });
@@ -101,7 +102,7 @@ final class EntryBrowser {
             this.limit = limit;
         }
 
-        void add(EntryName name, ConfigRecord record, Supplier<ConfigEntry> shown) {
+        void add(EntryName name, ConfigRecord record, long revision, Supplier<ConfigEntry> shown) {
             if (!name.toString().toLowerCase(Locale.ROOT).contains(wanted)
                     || !permissions.allows(ConfigPermissions.readPermission(name))) {
                 return;
@@ -120,6 +121,7 @@ final class EntryBrowser {
                 ConfigSummary summary = ConfigSummary.newBuilder()
                         .setEntry(shown.get().toBuilder().clearContent().clearLabels())
                         .setGrayVersion(record.getGrayVersion())
+.setRevision(revision)
                         .build();
                 bytes += summary.getSerializedSize();
                 response.addEntries(summary);

@@ -116,6 +116,9 @@ class ConfigEditingTest extends OneConfigNode {
         assertThat(second.getEntriesList())
                 .extracting(ConfigSummary::getGrayVersion)
                 .containsExactly(1L);
+        assertThat(second.getEntries(0).getRevision())
+                .isGreaterThan(first.getEntries(0).getRevision())
+                .isEqualTo(second.getEntries(0).getEntry().getRevision());
         assertThat(names(config(node).browse(request.clone().setContains("/bI").build())))
                 .containsExactly("Big");
         assertThat(names(config(node).browse(request.setDeleted(true).build()))).contains("gone");
