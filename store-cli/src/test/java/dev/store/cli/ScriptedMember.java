@@ -1,5 +1,10 @@
 package dev.store.cli;
 
+import dev.store.api.v1.ConfigPlanResponse;
+import dev.store.api.v1.ConfigPlanRequest;
+import dev.store.api.v1.ConfigPlanItem;
+import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ResponseHeader;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
@@ -147,20 +152,36 @@ public final class ScriptedMember implements AutoCloseable {
                 method, (request, observer) -> observer.onError(GrpcErrors.toGrpc(new StoreException(code, message))));
     }
 
-    /** Starts a member that refuses to plan, so that a command plans by itself. The function handles both kinds of write. */
+    /** Starts a member that plans to create every draft, in steps of 64. The function handles both kinds of write. */
     public static ScriptedMember publishing(Function<ConfigPublishRequest, ConfigPublishResponse> publish)
             throws IOException {
         return start(
-                failing(ConfigGrpc.getPlanMethod(), ErrorCode.RESULT_TOO_LARGE, "too large"),
+                unary(ConfigGrpc.getPlanMethod(), ScriptedMember::creations),
                 unary(ConfigGrpc.getPublishMethod(), publish),
                 unary(
                         ConfigGrpc.getApplyMethod(),
                         request -> ConfigApplyResponse.newBuilder()
+                                .setHeader(ResponseHeader.newBuilder().setRevision(1))
                                 .addAllOutcomes(publish.apply(ConfigPublishRequest.newBuilder()
                                                 .addAllDrafts(request.getDraftsList())
                                                 .build())
                                         .getOutcomesList())
                                 .build()));
+    }
+
+    private static ConfigPlanResponse creations(ConfigPlanRequest request) {
+        ConfigPlanResponse.Builder plan = ConfigPlanResponse.newBuilder();
+        for (ConfigDraft draft : request.getSource().getDraftsList()) {
+            if (plan.getItemsCount() % 64 == 0) {
+                plan.addStepsBuilder();
+            }
+            plan.addItemsBuilder()
+                    .setKey(draft.getKey())
+                    .setAction(ConfigPlanItem.Action.ACTION_CREATE)
+                    .setDraft(draft.toBuilder().clearContent())
+                    .setStep(plan.getStepsCount() - 1);
+        }
+        return plan.build();
     }
 
     /** Responds to each new subscription with these updates. */

@@ -27,9 +27,6 @@ import org.jspecify.annotations.Nullable;
 /** The changes that make a namespace match a source, and the entries and schemas that are left as they are. */
 @Internal
 public final class PlanComparison {
-    /** The Kubernetes sync sets this label on the entries that it writes. */
-    private static final String SYNC_LABEL = "kubernetes-owner";
-
     private final PlanSource source;
     private final Predicate<ConfigKey> wasSecret;
     private final NavigableMap<String, ConfigPlanItem> entries = new TreeMap<>();
@@ -187,7 +184,7 @@ public final class PlanComparison {
             ignore(entry.getKey(), entry.getVersion(), "a secret that only the target has", true);
         } else if (!source.prune) {
             ignore(entry.getKey(), entry.getVersion(), "only in the target", true);
-        } else if (entry.containsLabels(SYNC_LABEL)) {
+        } else if (entry.containsLabels(PlanSource.SYNC_LABEL)) {
             ignore(entry.getKey(), entry.getVersion(), "written by the Kubernetes sync", true);
         } else {
             ConfigDraft old = ItemText.metadata(entry);

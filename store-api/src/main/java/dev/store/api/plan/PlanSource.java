@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  */
 @Internal
 public final class PlanSource {
+    /** The Kubernetes sync sets this label on the entries that it writes. A plan never prunes them. */
+    public static final String SYNC_LABEL = "kubernetes-owner";
+
     final NavigableMap<String, ConfigDraft> drafts = new TreeMap<>();
     final NavigableMap<String, ConfigDraft> withheld = new TreeMap<>();
     final NavigableMap<String, ConfigSchema> schemas = new TreeMap<>();
@@ -164,7 +167,8 @@ public final class PlanSource {
                         .anyMatch(name -> name != null && name.startsWith(prefix));
     }
 
-    boolean has(String name) {
+    /** Whether the source has an entry, with or without its content. */
+    public boolean has(String name) {
         return drafts.containsKey(name) || withheld.containsKey(name);
     }
 

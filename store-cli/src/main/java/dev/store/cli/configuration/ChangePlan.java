@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigPlanItem;
@@ -21,16 +22,9 @@ record ChangePlan(
     /**
      * One write, which is sent directly or as a change request.
      *
-     * @param changes the number of items that it completes
+     * @param changes the items that it completes
      */
-    record Step(ReviewChange write, ConfigPlanStep kind, int changes) {}
-
-    ChangePlan withWrites(UnaryOperator<ReviewChange> form) {
-        List<Step> formed = steps.stream()
-                .map(step -> new Step(form.apply(step.write), step.kind, step.changes))
-                .toList();
-        return new ChangePlan(id, revision, items, unchanged, formed, warnings);
-    }
+    record Step(ConfigApplyRequest write, ConfigPlanStep kind, List<ConfigPlanItem> changes) {}
 
     /** The changed entries and schemas. */
     Stream<ConfigPlanItem> changes() {
@@ -55,7 +49,7 @@ record ChangePlan(
     int forApproval() {
         return steps.stream()
                 .filter(step -> step.kind.getNeedsApproval())
-                .mapToInt(Step::changes)
+                .mapToInt(step -> step.changes.size())
                 .sum();
     }
 

@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import dev.store.cli.print.Json;
 import dev.store.api.Limits;
 import dev.store.api.configuration.Harm;
 import dev.store.api.error.StoreException;
@@ -88,36 +89,37 @@ final class ConfigImport extends CallCommand {
             throw new IllegalArgumentException(
                     "directory: " + directory + " has no entries (expected: GROUP/NAME files)");
         }
-        Releases releases =
-                protection.send(context, confirmed -> plan(client, drafts, confirmed), planned -> List.of());
-        if (releases.writes.size() > 1) {
+        Planned planned = protection.send(
+                context,
+                confirmed -> {
+                    PlanClient planner = planner(client, drafts, confirmed);
+                    return new Planned(planner, planner.plan());
+                },
+                made -> made.plan.warnings());
+        ChangePlan plan = planned.plan;
+        long releases = plan.steps().stream().filter(step -> !step.kind().getWaits()).count();
+        if (releases > 1) {
             context.err()
-                    .println("store: " + releases.writes.size()
+                    .println("store: " + releases
                             + " releases, each atomic on its own, because the entries do not fit into one");
         }
         drafts.forEach(draft -> ContentWarnings.envAsProperties(context, draft, null));
         drafts.forEach(draft -> ContentWarnings.unreadableBySpring(context, draft));
         if (dryRun) {
-            ConfigText.printOutcomes(this, releases.revision, releases.outcomes, true);
+            ConfigText.printOutcomes(this, plan.revision(), plan.outcomes(), true);
         } else if (review.isRequest()) {
-            review.submit(this, client, releases.writes);
-            releases.plan.ifPresent(PlanExecutor::requireNothingWaits);
+            request(new PlanExecutor(planned.client, plan));
+            PlanExecutor.requireNothingWaits(plan);
         } else {
-            publish(client, releases);
+            publish(new PlanExecutor(planned.client, plan), plan);
         }
         return ExitCode.OK;
     }
 
-    /**
-     * The validated writes of an import.
-     *
-     * @param outcomes the expected effect on each entry
-     * @param plan empty if the source is too large for the members; the writes then also hold the unchanged entries
-     */
-    private record Releases(
-            List<ReviewChange> writes, List<ConfigOutcome> outcomes, long revision, Optional<ChangePlan> plan) {}
+    /** A plan, and the client that has asked for it. */
+    private record Planned(PlanClient client, ChangePlan plan) {}
 
-    private Releases plan(BlockingClient client, List<ConfigDraft> drafts, List<String> confirmed) {
+    private PlanClient planner(BlockingClient client, List<ConfigDraft> drafts, List<String> confirmed) {
         ConfigApplyRequest template = ConfigApplyRequest.newBuilder()
                 .setAuthor(authorOptions.author(context))
                 .setComment(authorOptions.comment)
@@ -136,51 +138,7 @@ final class ConfigImport extends CallCommand {
                 .setRequest(review.isRequest())
                 .setOverride(!review.isRequest())
                 .build();
-        return new PlanClient(context, new ConfigNamespace(client, namespace(), ""), source.build(), options, template)
-                .plan(this::releases, form -> planLocally(client, drafts, template, form));
-    }
-
-    private Releases releases(ChangePlan plan) {
-        ContentWarnings.fromServer(context, plan.warnings());
-        List<ReviewChange> writes = plan.steps().stream()
-                .filter(step -> !step.kind().getWaits())
-                .map(step -> unconditional(step.write()))
-                .toList();
-        return new Releases(writes, plan.outcomes(), plan.revision(), Optional.of(plan));
-    }
-
-    /** An import replaces any version. */
-    private static ReviewChange unconditional(ReviewChange write) {
-        ReviewChange.Builder copy = write.toBuilder();
-        (write.hasApply()
-                        ? copy.getApplyBuilder().getDraftsBuilderList()
-                        : copy.getPublishBuilder().getDraftsBuilderList())
-                .forEach(ConfigDraft.Builder::clearExpectedVersion);
-        return copy.build();
-    }
-
-    private Releases planLocally(
-            BlockingClient client,
-            List<ConfigDraft> drafts,
-            ConfigApplyRequest template,
-            UnaryOperator<ReviewChange> form) {
-        List<ReviewChange> writes = new ArrayList<>();
-        List<ConfigOutcome> outcomes = new ArrayList<>();
-        long revision = 0;
-        for (List<ConfigDraft> batch : LocalPlanner.batches(drafts, Limits.CONFIG_RELEASE_ENTRIES)) {
-            ConfigPublishRequest.Builder request = LocalPlanner.publish(namespace(), template, batch);
-            writes.add(form.apply(ReviewChange.newBuilder().setPublish(request).build()));
-            ConfigPublishResponse response = client.unary(
-                    ConfigGrpc.getPublishMethod(),
-                    // The target of a reference may be in another batch.
-                    request.setDryRun(true)
-                            .addAllow(Harm.BROKEN_REFERENCES.id())
-                            .build());
-            ContentWarnings.fromServer(context, response.getWarningsList());
-            outcomes.addAll(response.getOutcomesList());
-            revision = response.getHeader().getRevision();
-        }
-        return new Releases(writes, outcomes, revision, Optional.empty());
+        return new PlanClient(context, new ConfigNamespace(client, namespace(), ""), source.build(), options, template);
     }
 
     private void warnAboutFiles(String what, List<String> files, String expected) {
@@ -194,44 +152,33 @@ final class ConfigImport extends CallCommand {
         }
     }
 
-    /** Publishes the releases and reports each one immediately, because the next one may fail. */
-    private void publish(BlockingClient client, Releases releases) throws IOException {
-        List<ConfigOutcome> done = releases.outcomes.stream()
-                .filter(outcome -> releases.plan.isPresent() && !outcome.getChanged())
-                .collect(Collectors.toCollection(ArrayList::new));
-        long revision = releases.revision;
-        for (int i = 0; i < releases.writes.size(); i++) {
-            ConfigApplyResponse response = send(client, releases.writes, i);
-            revision = response.getHeader().getRevision();
-            done.addAll(response.getOutcomesList());
-            if (!json()) {
-                print(revision, done);
-            }
-        }
-        if (json() || releases.writes.isEmpty()) {
-            print(revision, done);
+    private void request(PlanExecutor executor) throws IOException {
+        executor.execute();
+        if (json()) {
+            context.println(executor.requests(new Json().object()).endObject().take());
+        } else if (executor.hasRequests()) {
+            executor.print();
+        } else {
+            context.println(ReviewOptions.NO_REQUEST);
         }
     }
 
-    private void print(long revision, List<ConfigOutcome> outcomes) throws IOException {
+    /** Reports each release immediately, because the next one may fail. The first report includes the unchanged entries. */
+    private void publish(PlanExecutor executor, ChangePlan plan) throws IOException {
+        List<ConfigOutcome> unreported = new ArrayList<>(plan.outcomes());
+        unreported.removeIf(ConfigOutcome::getChanged);
+        executor.execute(response -> {
+            unreported.addAll(response.getOutcomesList());
+            if (!json()) {
+                report(executor.revision(), unreported);
+            }
+        });
+        report(executor.revision(), unreported);
+    }
+
+    private void report(long revision, List<ConfigOutcome> outcomes) throws IOException {
         outcomes.sort(Comparator.comparing(outcome -> ConfigText.name(outcome.getKey())));
         ConfigText.printOutcomes(this, revision, outcomes, false);
         outcomes.clear();
-    }
-
-    private ConfigApplyResponse send(BlockingClient client, List<ReviewChange> writes, int index) {
-        try {
-            // The warnings of the validation are enough.
-            return PlanExecutor.send(client, writes.get(index));
-        } catch (StoreException e) {
-            if (index == 0) {
-                throw e;
-            }
-            throw new LocalFailure(
-                    e.code().name(),
-                    index + " of " + writes.size() + " releases were published before this error: " + e.getMessage(),
-                    "Run the import again to continue. Entries that were already published are skipped.",
-                    ExitCode.UNKNOWN);
-        }
     }
 }

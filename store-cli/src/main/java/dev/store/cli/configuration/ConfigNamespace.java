@@ -1,5 +1,11 @@
 package dev.store.cli.configuration;
 
+import java.util.HashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import dev.store.api.v1.ConfigSummary;
+import dev.store.api.v1.ConfigBrowseRequest;
+import dev.store.api.v1.ConfigBrowseResponse;
 import com.google.protobuf.ByteString;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigDiffRequest;
@@ -25,6 +31,9 @@ import java.util.TreeMap;
  * @param title its name in messages
  */
 record ConfigNamespace(BlockingClient client, String name, String title) implements AutoCloseable {
+    /** For more groups than this, one pass over the namespace is cheaper than a call for each. */
+    private static final int SEPARATE_GROUPS = 16;
+
     /** Connects to {@code [CONTEXT:]NAMESPACE}. Without a context, it is a namespace of the command's own cluster. */
     static ConfigNamespace open(CallCommand command, BlockingClient own, String argument) {
         int colon = argument.lastIndexOf(':');
@@ -38,31 +47,26 @@ record ConfigNamespace(BlockingClient client, String name, String title) impleme
                 argument);
     }
 
-    /** Entries and schemas by name. */
-    record Stored(Map<String, ConfigEntry> entries, Map<String, ConfigSchema> schemas) {}
-
-    ConfigSet read(Set<String> groups, boolean withContent) {
-        Stored stored = stored(groups, withContent);
-        ConfigSet set = new ConfigSet();
-        stored.entries.forEach((key, entry) -> set.entries.put(key, ConfigSet.Entry.of(entry)));
-        set.schemas.putAll(stored.schemas);
-        return set;
-    }
-
     /**
      * Reads entries and schemas. The content of secrets is not read.
      *
      * @param groups empty for all
      */
-    Stored stored(Set<String> groups, boolean withContent) {
-        Stored set = new Stored(new TreeMap<>(), new TreeMap<>());
+    ConfigSet read(Set<String> groups, boolean withContent) {
+        return read(groups, withContent, null);
+    }
+
+    /** @param versions receives the newest version of each entry, also if it is a deletion */
+    ConfigSet read(Set<String> groups, boolean withContent, @Nullable Consumer<ConfigEntry> versions) {
+        ConfigSet set = new ConfigSet();
         long revision = 0;
         long bytes = 0;
         for (String group : groups.isEmpty() ? Set.of("") : groups) {
             ConfigListRequest.Builder request = ConfigListRequest.newBuilder()
                     .setNamespace(name)
                     .setGroup(group)
-                    .setWithContent(withContent);
+                    .setWithContent(withContent)
+.setDeleted(versions != null);
             ConfigListResponse page;
             do {
                 // All pages show the revision of the first, so that they never mix two publications.
@@ -76,13 +80,44 @@ record ConfigNamespace(BlockingClient client, String name, String title) impleme
                             + " bytes; select fewer entries with --group)");
                 }
                 for (ConfigEntry entry : page.getEntriesList()) {
-                    set.entries.put(ConfigText.name(entry.getKey()), entry);
+                    if (versions != null) {
+                        versions.accept(entry);
+                    }
+                    if (!entry.getDeleted()) {
+                        set.entries.put(ConfigText.name(entry.getKey()), ConfigSet.Entry.of(entry));
+                    }
                     request.setAfter(entry.getKey());
                 }
             } while (page.getMore());
             schemas(group).forEach(schema -> set.schemas.put(PlanSource.name(schema), schema));
         }
         return set;
+    }
+
+    /**
+     * Lists the existing entries that the caller may read, by name.
+     *
+     * @param groups empty for all
+     */
+    Map<String, ConfigSummary> summaries(Set<String> groups) {
+        Map<String, ConfigSummary> summaries = new HashMap<>();
+        for (String group : groups.isEmpty() || groups.size() > SEPARATE_GROUPS ? Set.of("") : groups) {
+            ConfigBrowseRequest.Builder request =
+                    ConfigBrowseRequest.newBuilder().setNamespace(name).setGroup(group);
+            ConfigBrowseResponse page;
+            do {
+                page = client.unary(ConfigGrpc.getBrowseMethod(), request.build());
+                for (ConfigSummary summary : page.getEntriesList()) {
+                    ConfigKey key = summary.getEntry().getKey();
+                    // An entry that has only a canary version does not exist for a plan.
+                    if (!summary.getEntry().getGray() && (groups.isEmpty() || groups.contains(key.getGroup()))) {
+                        summaries.put(ConfigText.name(key), summary);
+                    }
+                    request.setAfter(key);
+                }
+            } while (page.getMore());
+        }
+        return summaries;
     }
 
     /** Lists the schemas of a group, or of all groups if it is empty. */
@@ -102,31 +137,24 @@ record ConfigNamespace(BlockingClient client, String name, String title) impleme
                 entry,
                 (key, masked) -> masked.isKnown()
                         ? masked
-                        : ConfigSet.Entry.of(get(masked.draft().getKey(), masked.version())));
+                        : ConfigSet.Entry.of(get(masked.draft().getKey(), masked.version(), false)));
     }
 
-    ConfigEntry get(ConfigKey key, long version) {
+    /** Reads a version without its content. */
+    ConfigEntry metadata(ConfigKey key, long version) {
+        return get(key, version, true);
+    }
+
+    private ConfigEntry get(ConfigKey key, long version, boolean metadataOnly) {
         return client.unary(
                         ConfigGrpc.getGetMethod(),
                         ConfigGetRequest.newBuilder()
                                 .setNamespace(name)
                                 .setKey(key)
                                 .setVersion(version)
+                                .setMetadataOnly(metadataOnly)
                                 .build())
                 .getEntry();
-    }
-
-    /** Returns the unified diff from a stored version to other content. */
-    String diff(ConfigKey key, long version, ByteString content) {
-        return client.unary(
-                        ConfigGrpc.getDiffMethod(),
-                        ConfigDiffRequest.newBuilder()
-                                .setNamespace(name)
-                                .setKey(key)
-                                .setFromVersion(version)
-                                .setContent(content)
-                                .build())
-                .getUnified();
     }
 
     @Override

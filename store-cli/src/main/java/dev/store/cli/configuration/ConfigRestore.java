@@ -123,7 +123,6 @@ public final class ConfigRestore implements RestorePlan {
     }
 
     private final CallCommand command;
-    private final ConfigNamespace target;
     private final Set<String> groups;
     private final ConfigSet wanted;
     private final PlanClient planner;
@@ -141,7 +140,7 @@ public final class ConfigRestore implements RestorePlan {
             boolean dryRun)
             throws IOException {
         this.command = command;
-        this.target = new ConfigNamespace(client, command.namespace(), "the cluster");
+        ConfigNamespace target = new ConfigNamespace(client, command.namespace(), "the cluster");
         this.groups = Set.copyOf(options.groups);
         this.wanted = read(exported);
         ConfigSet present = target.read(groups, false);
@@ -283,8 +282,7 @@ public final class ConfigRestore implements RestorePlan {
 
     @Override
     public void write(Json document) throws IOException {
-        PlanExecutor.requireCurrent(planner, plan);
-        PlanExecutor executor = new PlanExecutor(command.context, target, plan);
+        PlanExecutor executor = new PlanExecutor(planner, plan);
         executor.execute();
         if (command.json()) {
             executor.fields(document.object("configuration_written"));

@@ -1,5 +1,9 @@
 package dev.store.cli.configuration;
 
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import dev.store.api.v1.ConfigDraft;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MessageLite;
 import dev.store.api.error.ErrorCode;
@@ -36,6 +40,12 @@ record PlanClient(
     /** Behind a balancer, each member may ask for each part. */
     private static final int SENDS_PER_PART = 10;
 
+    /** The options of a plan that only finds all differences. */
+    static final ConfigPlanRequest COMPARE = ConfigPlanRequest.newBuilder()
+            .setMode(ConfigPlanRequest.Mode.MODE_COMPARE)
+            .setPrune(true)
+            .build();
+
     /** Returns the options of a plan that the command will apply, or only show. */
     static ConfigPlanRequest options(ReviewOptions review, boolean dryRun, boolean prune) {
         return ConfigPlanRequest.newBuilder()
@@ -48,57 +58,29 @@ record PlanClient(
 
     /** Returns a client that only finds all differences. */
     static PlanClient comparing(Context context, ConfigNamespace target, ConfigSource source) {
-        ConfigPlanRequest options = ConfigPlanRequest.newBuilder()
-                .setMode(ConfigPlanRequest.Mode.MODE_COMPARE)
-                .setPrune(true)
-                .build();
-        return new PlanClient(context, target, source, options, ConfigApplyRequest.getDefaultInstance());
+        return new PlanClient(context, target, source, COMPARE, ConfigApplyRequest.getDefaultInstance());
     }
 
-    /** Makes the plan, locally if the source is too large for the members. */
+    /** Whether the source only publishes its entries. Its steps then replace any version, and promise nothing about the result. */
+    boolean isImport() {
+        return source.getDraftsOnly();
+    }
+
+    /** Has the cluster make the plan, in {@linkplain PlanRounds rounds} if the source is too large for a member. */
     ChangePlan plan() {
-        return plan(plan -> plan, form -> new LocalPlanner(this).plan().withWrites(form));
+        return PlanRounds.plan(this);
     }
 
-    /** @param otherwise plans if no member can, and must pass each of its writes through the given function */
-    <T> T plan(Function<ChangePlan, T> fromServer, Function<UnaryOperator<ReviewChange>, T> otherwise) {
-        while (true) {
-            try {
-                return fromServer.apply(exchange());
-            } catch (StoreException e) {
-                if (e.code() != ErrorCode.RESULT_TOO_LARGE) {
-                    throw e;
-                }
-                if (!target.client().skipMember()) {
-                    if (options.getMode() != ConfigPlanRequest.Mode.MODE_COMPARE) {
-                        ContentWarnings.fromServer(
-                                context,
-                                List.of("references are checked only when each step is written: " + e.getMessage()));
-                    }
-                    return otherwise.apply(this::checked);
-                }
-            }
-        }
-    }
-
-    /** A member that cannot hold the whole source still refuses each step that breaks a reference. */
-    private ReviewChange checked(ReviewChange write) {
-        if (!write.hasPublish() && !write.hasDelete()) {
-            return write;
-        }
-        return ReviewChange.newBuilder()
-                .setApply(template.toBuilder()
-                        .setNamespace(target.name())
-                        .addAllDrafts(write.getPublish().getDraftsList())
-                        .addAllDeletions(write.getDelete().getDeletionsList()))
-                .build();
-    }
-
-    private ChangePlan exchange() {
-        List<ConfigSource> parts = parts();
-        ConfigPlanRequest.Builder request = options.toBuilder()
+    /**
+     * Uploads the source or a part of it, and reads its plan.
+     *
+     * @param kept selects the items that the result has
+     */
+    ChangePlan exchange(ConfigSource uploaded, ConfigPlanRequest uploadOptions, Predicate<ConfigPlanItem> kept) {
+        List<ConfigSource> parts = parts(uploaded);
+        ConfigPlanRequest.Builder request = uploadOptions.toBuilder()
                 .setNamespace(target.name())
-                .setForce(template.getForce())
+                .setForce(uploadOptions.getForce() || template.getForce())
                 .addAllAllow(template.getAllowList())
                 .setAllowUnresolved(template.getAllowUnresolved())
                 .setUploadId(UUID.randomUUID().toString())
@@ -114,7 +96,7 @@ record PlanClient(
             } else if (!response.getPending()) {
                 items.addAll(response.getItemsList());
                 if (!response.getMore()) {
-                    return plan(response, items);
+                    return plan(uploaded, response, items.stream().filter(kept).toList());
                 }
                 request.setOffset(items.size()).setPlanId(response.getPlanId());
             }
@@ -123,7 +105,7 @@ record PlanClient(
     }
 
     /** Divides the items of all the source's lists among parts that each fit into a request. */
-    private List<ConfigSource> parts() {
+    private static List<ConfigSource> parts(ConfigSource source) {
         if (source.getSerializedSize() <= PlanSteps.REQUEST_BYTES) {
             return List.of(source);
         }
@@ -147,20 +129,21 @@ record PlanClient(
         return parts.stream().map(ConfigSource.Builder::build).toList();
     }
 
-    private ChangePlan plan(ConfigPlanResponse last, List<ConfigPlanItem> items) {
+    private ChangePlan plan(ConfigSource uploaded, ConfigPlanResponse last, List<ConfigPlanItem> items) {
         List<ChangePlan.Step> steps = new ArrayList<>();
         if (last.getStepsCount() > 0) {
-            int[] changes = new int[last.getStepsCount()];
-            items.stream().filter(PlanSteps::isChange).forEach(item -> changes[item.getStep()]++);
+            Map<Integer, List<ConfigPlanItem>> changes =
+                    items.stream().filter(PlanSteps::isChange).collect(Collectors.groupingBy(ConfigPlanItem::getStep));
             List<ConfigApplyRequest.Builder> requests =
-                    PlanSteps.requests(new PlanSource(source, options.getPrune()), items, changes.length);
-            for (int i = 0; i < changes.length; i++) {
-                ConfigApplyRequest step = requests.get(i)
-                        .mergeFrom(template)
-                        .setNamespace(target.name())
-                        .build();
-                steps.add(new ChangePlan.Step(
-                        ReviewChange.newBuilder().setApply(step).build(), last.getSteps(i), changes[i]));
+                    PlanSteps.requests(new PlanSource(uploaded, false), items, last.getStepsCount());
+            for (int i = 0; i < requests.size(); i++) {
+                ConfigApplyRequest.Builder step = requests.get(i).mergeFrom(template).setNamespace(target.name());
+                if (isImport()) {
+                    step.getDraftsBuilderList().forEach(ConfigDraft.Builder::clearExpectedVersion);
+                }
+                if (step.getDraftsCount() + step.getDeletionsCount() + step.getSchemasCount() > 0) {
+                    steps.add(new ChangePlan.Step(step.build(), last.getSteps(i), changes.getOrDefault(i, List.of())));
+                }
             }
         }
         return new ChangePlan(

@@ -22,9 +22,6 @@ import picocli.CommandLine.Option;
 
 /** The steps that {@code apply} and {@code promote} share: have the cluster plan, then show, confirm and write. */
 abstract class PlanCommand extends CallCommand {
-    /** The characters that a change request's comment needs for the mark of {@link LocalPlanner}. */
-    private static final int MARK_CHARACTERS = 34;
-
     @Mixin
     final ConfigSelection selection = new ConfigSelection();
 
@@ -194,10 +191,7 @@ abstract class PlanCommand extends CallCommand {
 
     private void write(PlanClient client, ChangePlan plan, Json document) throws IOException {
         ProtectionPrompt.confirmPlan(this, yes, client.target().title());
-        if (!yes) {
-            PlanExecutor.requireCurrent(client, plan);
-        }
-        PlanExecutor executor = new PlanExecutor(context, client.target(), plan);
+        PlanExecutor executor = new PlanExecutor(client, plan);
         executor.execute();
         if (json()) {
             executor.fields(document);
@@ -209,7 +203,7 @@ abstract class PlanCommand extends CallCommand {
     private String comment(String origin) {
         String given = authorOptions.comment;
         String comment = given.isEmpty() || origin.isEmpty() ? given + origin : given + " (" + origin + ")";
-        int limit = Limits.CONFIG_TEXT_CHARACTERS - MARK_CHARACTERS;
+        int limit = Limits.CONFIG_TEXT_CHARACTERS;
         if (comment.length() > limit) {
             throw new IllegalArgumentException("--comment: " + given.length() + " characters (expected: at most "
                     + (limit - comment.length() + given.length()) + ")");

@@ -1,5 +1,7 @@
 package dev.store.cli.configuration;
 
+import java.util.Optional;
+import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ChangeRequest;
@@ -33,40 +35,44 @@ import java.util.stream.Collectors;
 
 /**
  * Sends the steps of a plan in order, directly or as change requests. Each step names the versions that the plan has seen, so it
- * never replaces a later change.
+ * never replaces a later change. A {@link TargetCheck} before and after the steps guards the rest of what the plan covers.
  */
 final class PlanExecutor {
     private final Context context;
+    private final PlanClient client;
     private final ConfigNamespace target;
     private final ChangePlan plan;
     private final Progress progress;
     private final Set<String> warned;
     private final List<ChangeRequest> awaiting = new ArrayList<>();
     private final List<Long> withdrawn = new ArrayList<>();
+    private final List<ConfigOutcome> outcomes = new ArrayList<>();
     private long revision;
     private int applied;
 
-    PlanExecutor(Context context, ConfigNamespace target, ChangePlan plan) {
-        this.context = context;
-        this.target = target;
+    /** Receives the response to each direct write at once, because the next step may fail. */
+    interface Listener {
+        void written(ConfigApplyResponse response) throws IOException;
+    }
+
+    PlanExecutor(PlanClient client, ChangePlan plan) {
+        this.context = client.context();
+        this.client = client;
+        this.target = client.target();
         this.plan = plan;
         this.warned = new HashSet<>(plan.warnings());
         this.progress = new Progress(context, plan.forApproval() == 0 ? "applied" : "applied or requested", (int)
                 plan.changes().count());
     }
 
-    /** Fails if the target has changed, so that a plan of several steps does not stop halfway for a known conflict. */
-    static void requireCurrent(PlanClient client, ChangePlan plan) {
-        if (plan.steps().size() > 1 && !client.plan().id().equals(plan.id())) {
-            throw new LocalFailure(
-                    ErrorCode.VERSION_CONFLICT.name(),
-                    client.target().title() + " has changed since the plan was made",
-                    "Nothing was changed. Run the command again for a new plan.",
-                    ExitCode.CONFLICT);
-        }
+    void execute() throws IOException {
+        execute(_ -> {});
     }
 
-    void execute() {
+    void execute(Listener listener) throws IOException {
+        Optional<TargetCheck> check =
+                client.isImport() ? Optional.empty() : Optional.of(new TargetCheck(client, plan));
+        check.ifPresent(TargetCheck::requireUnchanged);
         try {
             for (ChangePlan.Step step : plan.steps()) {
                 if (step.kind().getWaits()) {
@@ -75,13 +81,11 @@ final class PlanExecutor {
                 if (step.kind().getNeedsApproval()) {
                     submit(step.write());
                 } else {
-                    ConfigApplyResponse response = send(target.client(), step.write());
-                    warn(response.getWarningsList());
-                    revision = response.getHeader().getRevision();
-                    applied += step.changes();
+                    listener.written(apply(step));
                 }
-                progress.add(step.changes());
+                progress.add(step.changes().size());
             }
+            check.ifPresent(after -> after.requireApplied(outcomes));
         } catch (StoreException e) {
             if (revision == 0 && awaiting.isEmpty()) {
                 throw e;
@@ -108,7 +112,7 @@ final class PlanExecutor {
     static void requireNothingWaits(ChangePlan plan) {
         int waiting = plan.steps().stream()
                 .filter(step -> step.kind().getWaits())
-                .mapToInt(ChangePlan.Step::changes)
+                .mapToInt(step -> step.changes().size())
                 .sum();
         if (waiting > 0) {
             throw new LocalFailure(
@@ -120,48 +124,27 @@ final class PlanExecutor {
         }
     }
 
-    /** Makes one write. The other kinds than {@code apply} are for {@link LocalPlanner}. */
-    static ConfigApplyResponse send(BlockingClient client, ReviewChange write) {
-        OperationId operation = OperationIds.next();
-        ConfigApplyResponse.Builder result = ConfigApplyResponse.newBuilder();
-        if (write.hasApply()) {
-            ConfigApplyRequest.Builder request = write.getApply().toBuilder();
-            return client.unary(
-                    ConfigGrpc.getApplyMethod(), request.setOperation(operation).build());
-        } else if (write.hasPublish()) {
-            ConfigPublishRequest.Builder request = write.getPublish().toBuilder();
-            ConfigPublishResponse response = client.unary(
-                    ConfigGrpc.getPublishMethod(),
-                    request.setOperation(operation).build());
-            result.setHeader(response.getHeader()).addAllOutcomes(response.getOutcomesList());
-        } else if (write.hasDelete()) {
-            ConfigDeleteResponse response = client.unary(
-                    ConfigGrpc.getDeleteMethod(),
-                    write.getDelete().toBuilder().setOperation(operation).build());
-            result.setHeader(response.getHeader()).addAllWarnings(response.getWarningsList());
-        } else if (write.hasSetSchema()) {
-            ConfigSetSchemaRequest request =
-                    write.getSetSchema().toBuilder().setOperation(operation).build();
-            result.setHeader(
-                    client.unary(ConfigGrpc.getSetSchemaMethod(), request).getHeader());
-        } else {
-            ConfigDeleteSchemaRequest request =
-                    write.getDeleteSchema().toBuilder().setOperation(operation).build();
-            result.setHeader(
-                    client.unary(ConfigGrpc.getDeleteSchemaMethod(), request).getHeader());
-        }
-        return result.build();
+    private ConfigApplyResponse apply(ChangePlan.Step step) {
+        ConfigApplyResponse response = target.client()
+                .unary(
+                        ConfigGrpc.getApplyMethod(),
+                        step.write().toBuilder().setOperation(OperationIds.next()).build());
+        warn(response.getWarningsList());
+        revision = response.getHeader().getRevision();
+        applied += step.changes().size();
+        outcomes.addAll(response.getOutcomesList());
+        return response;
     }
 
-    private void submit(ReviewChange write) {
+    private void submit(ConfigApplyRequest write) {
         ReviewSubmitResponse response = target.client()
                 .unary(
                         ReviewGrpc.getSubmitMethod(),
                         ReviewSubmitRequest.newBuilder()
                                 .setNamespace(target.name())
                                 .setOperation(OperationIds.next())
-                                .setChange(write)
-                                .setReplace(true)
+                                .setChange(ReviewChange.newBuilder().setApply(write))
+                                .setReplace(!client.isImport())
                                 .build());
         warn(response.getWarningsList());
         withdrawn.addAll(response.getWithdrawnList());
@@ -173,6 +156,15 @@ final class PlanExecutor {
     private void warn(List<String> warnings) {
         ContentWarnings.fromServer(
                 context, warnings.stream().filter(warned::add).toList());
+    }
+
+    /** The revision of the last direct write, or that of the plan if there was none. */
+    long revision() {
+        return revision == 0 ? plan.revision() : revision;
+    }
+
+    boolean hasRequests() {
+        return !awaiting.isEmpty();
     }
 
     void print() throws IOException {
@@ -190,8 +182,13 @@ final class PlanExecutor {
 
     /** Writes the result into the current JSON object. */
     void fields(Json json) {
-        json.field("applied", applied).field("revision", revision).array("requests");
+        requests(json.field("applied", applied).field("revision", revision));
+    }
+
+    /** Writes the submitted change requests into the current JSON object. */
+    Json requests(Json json) {
+        json.array("requests");
         awaiting.forEach(request -> RequestText.fields(json.object(), request).endObject());
-        json.endArray();
+        return json.endArray();
     }
 }

@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import java.util.regex.Pattern;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanItem.Action;
@@ -13,6 +14,9 @@ import java.util.stream.Collectors;
 
 /** Prints a plan as text or JSON. It never prints the content of an entry that is a secret on either side. */
 record PlanPrinter(Context context, ConfigSet source, ChangePlan plan) {
+    private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+    private static final Pattern DIFF_HEADER = Pattern.compile("^--- .*\n\\+\\+\\+ .*\n");
+
     /** Prints the changes, each after the word that the command uses for its action. */
     void print(Function<Action, String> word) throws IOException {
         for (ConfigPlanItem item : plan.changes().toList()) {
@@ -35,7 +39,7 @@ record PlanPrinter(Context context, ConfigSet source, ChangePlan plan) {
     }
 
     void line(String text) throws IOException {
-        context.println(text.replaceAll("\\p{Cc}", "?"));
+        context.println(CONTROL.matcher(text).replaceAll("?"));
     }
 
     /** Writes the changes into the current JSON object. */
@@ -83,7 +87,7 @@ record PlanPrinter(Context context, ConfigSet source, ChangePlan plan) {
         if (entry == null
                 || item.getAction() != Action.ACTION_CREATE
                 || item.getDraft().getSecret()) {
-            return item.getSchema() ? item.getDiff() : item.getDiff().replaceFirst("^--- .*\n\\+\\+\\+ .*\n", "");
+            return item.getSchema() ? item.getDiff() : DIFF_HEADER.matcher(item.getDiff()).replaceFirst("");
         }
         return entry.draft()
                 .getContent()

@@ -17,6 +17,8 @@ import picocli.CommandLine.Option;
 
 /** The options of a command that writes where a rule may require approval: submit a change request, or override the rule. */
 public final class ReviewOptions {
+    static final String NO_REQUEST = "nothing would change, so no request was submitted";
+
     @Option(
             names = "--request",
             order = 25,
@@ -49,38 +51,26 @@ public final class ReviewOptions {
 
     /** Submits one change request, prints it, and returns the exit code. */
     public int submit(CallCommand command, BlockingClient client, ReviewChange.Builder change) throws IOException {
-        return submit(command, client, List.of(change.build()));
-    }
-
-    /** Submits a request for each change that changes something, prints them, and returns the exit code. */
-    public int submit(CallCommand command, BlockingClient client, List<ReviewChange> changes) throws IOException {
-        Json json = new Json().object().array("requests");
-        boolean any = false;
-        for (ReviewChange change : changes) {
-            ReviewSubmitResponse response = client.unary(
-                    ReviewGrpc.getSubmitMethod(),
-                    ReviewSubmitRequest.newBuilder()
-                            .setNamespace(command.namespace())
-                            .setOperation(OperationIds.next())
-                            .setChange(change)
-                            .build());
-            ContentWarnings.fromServer(command.context, response.getWarningsList());
-            if (!response.hasRequest()) {
-                continue;
-            }
-            any = true;
-            ChangeRequest submitted = response.getRequest();
-            RequestText.fields(json.object(), submitted).endObject();
-            if (!command.json()) {
-                // Print each request at once, because the next one may fail.
-                command.context.println("request " + submitted.getId() + " awaits approval: "
-                        + RequestText.change(submitted, command.namespace()));
-            }
-        }
+        ReviewSubmitResponse response = client.unary(
+                ReviewGrpc.getSubmitMethod(),
+                ReviewSubmitRequest.newBuilder()
+                        .setNamespace(command.namespace())
+                        .setOperation(OperationIds.next())
+                        .setChange(change)
+                        .build());
+        ContentWarnings.fromServer(command.context, response.getWarningsList());
+        ChangeRequest submitted = response.getRequest();
         if (command.json()) {
+            Json json = new Json().object().array("requests");
+            if (response.hasRequest()) {
+                RequestText.fields(json.object(), submitted).endObject();
+            }
             command.context.println(json.endArray().endObject().take());
-        } else if (!any) {
-            command.context.println("nothing would change, so no request was submitted");
+        } else if (response.hasRequest()) {
+            command.context.println("request " + submitted.getId() + " awaits approval: "
+                    + RequestText.change(submitted, command.namespace()));
+        } else {
+            command.context.println(NO_REQUEST);
         }
         return ExitCode.OK;
     }

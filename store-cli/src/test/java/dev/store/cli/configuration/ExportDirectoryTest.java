@@ -52,7 +52,7 @@ class ExportDirectoryTest {
                 .build();
     }
 
-    /** Starts a member that accepts this many releases, including dry runs, and rejects the next one. */
+    /** Starts a member that accepts this many releases, and rejects the next one. */
     private static ScriptedMember publishing(int releases) throws IOException {
         AtomicInteger left = new AtomicInteger(releases);
         return ScriptedMember.publishing(request -> {
@@ -173,13 +173,12 @@ class ExportDirectoryTest {
         for (int i = 0; i < 130; i++) {
             Files.writeString(group.resolve("e" + i), "x");
         }
-        // The member accepts three dry runs and one real release.
-        try (ScriptedMember member = publishing(4)) {
+        try (ScriptedMember member = publishing(1)) {
             CommandRun run = CommandRun.against(member.endpoint())
                     .run("config", "import", directory.resolve("in").toString());
 
             assertThat(run.out().lines()).hasSize(64);
-            assertThat(run.err()).contains("1 of 3 releases were published", "gray release", "Run the import again");
+            assertThat(run.err()).contains("64 of 130 changes were made", "gray release", "Run the command again");
             assertThat(run.exitCode()).isEqualTo(ExitCode.UNKNOWN);
         }
     }
@@ -192,12 +191,11 @@ class ExportDirectoryTest {
             Files.writeString(directory.resolve("in").resolve(file), "x");
         }
         Files.createSymbolicLink(directory.resolve("in/linked"), directory.resolve("in/pay"));
-        try (ScriptedMember member = publishing(2)) {
+        try (ScriptedMember member = publishing(1)) {
             CommandRun run = CommandRun.against(member.endpoint())
                     .run("config", "import", directory.resolve("in").toString());
 
             assertThat(run.err().lines())
-                    .filteredOn(line -> !line.contains("too large"))
                     .hasSize(5);
             assertThat(run.err()).contains("in/top.yaml", "in/pay/.env", "in/pay/eu", "in/linked", "pay/new");
             assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
@@ -275,7 +273,7 @@ class ExportDirectoryTest {
         for (int i = 0; i < 65; i++) {
             Files.writeString(group.resolve("e" + i), "x");
         }
-        try (ScriptedMember member = publishing(4)) {
+        try (ScriptedMember member = publishing(2)) {
             CommandRun run = CommandRun.against(member.endpoint())
                     .run("config", "import", directory.resolve("in").toString());
 
@@ -283,11 +281,10 @@ class ExportDirectoryTest {
             assertThat(run.err()).contains("2 releases");
             assertThat(member.requests())
                     .extracting(request -> switch (request) {
-                        case ConfigPublishRequest check when check.getDryRun() -> "check " + check.getDraftsCount();
                         case ConfigApplyRequest write -> "write " + write.getDraftsCount();
                         default -> "plan";
                     })
-                    .containsExactly("plan", "check 64", "check 1", "write 64", "write 1");
+                    .containsExactly("plan", "write 64", "write 1");
         }
     }
 

@@ -44,6 +44,39 @@ class ApplyOnOtherClustersIT {
     }
 
     @Test
+    void aSourceThatIsTooLargeForAMemberIsAppliedInRounds() throws IOException {
+        write("sh/old.yaml", "a: 1");
+        try (Cluster one = Cluster.start(1, Map.of())) {
+            InProcessCommand command = commandFor(one);
+            String apply = "config apply " + directory + " --yes --prune --layout groups";
+            command.succeed(apply);
+            Files.move(directory.resolve("sh/old.yaml"), directory.resolve("sh/db.yaml"));
+            write("a/app.yaml", "x: ${sh/db.yaml:a}");
+            write(".schemas/sh.json", "{\"required\": [\"b\"]}");
+            for (int i = 0; i < 80; i++) {
+                write("big/e" + i, "x".repeat(900_000));
+            }
+            long revision = one.revision();
+            assertThat(command.run(apply).exitCode()).isEqualTo(5);
+            assertThat(one.revision()).isEqualTo(revision);
+
+            write(".schemas/sh.json", "{\"required\": [\"a\"]}");
+            assertThat(command.succeed(apply)).contains("83 to create, 0 to update, 1 to delete, 0 unchanged");
+            assertThat(command.succeed("config get a/app.yaml --resolve")).contains("x: 1");
+
+            // The few changes of a large source are one plan, in which a schema, its content and their user change together.
+            write(".schemas/sh.json", "{\"required\": [\"b\"]}");
+            write("sh/db.yaml", "b: 2");
+            write("a/app.yaml", "x: ${sh/db.yaml:b}");
+            Files.delete(directory.resolve("big/e0"));
+            assertThat(command.succeed(apply))
+                    .contains("0 to create, 3 to update, 1 to delete, 79 unchanged")
+                    .doesNotContain("warning");
+            assertThat(command.succeed("config compare default default")).contains("0 differences, 81 equal");
+        }
+    }
+
+    @Test
     void theRequesterIsToldOfTheApproversGroupsAndOfARequestThatARevertLeavesOpen() throws IOException {
         write("sh/db.yaml", "a: 1");
         write("pay/app.yaml", "x: ${sh/db.yaml:a}");

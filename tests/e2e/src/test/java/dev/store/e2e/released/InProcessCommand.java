@@ -1,5 +1,6 @@
 package dev.store.e2e.released;
 
+import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.harness.Distribution;
@@ -44,6 +45,25 @@ public record InProcessCommand(Path inputs, Map<String, String> environment) {
 
     /** Runs a line without {@code store}. It may have quoted words, and {@code < FILE} for standard input. */
     public StoreCommand.Result run(String line) {
+        return run(line, new ByteArrayOutputStream());
+    }
+
+    /** Runs a line, and holds the command for an action as soon as it has printed a text. */
+    public StoreCommand.Result runInterrupted(String line, String text, Runnable action) {
+        AtomicBoolean interrupted = new AtomicBoolean();
+        StoreCommand.Result result = run(line, new ByteArrayOutputStream() {
+            @Override
+            public void flush() {
+                if (toString(StandardCharsets.UTF_8).contains(text) && !interrupted.getAndSet(true)) {
+                    action.run();
+                }
+            }
+        });
+        assertThat(interrupted).as("%s has printed %s: %s", line, text, result.output()).isTrue();
+        return result;
+    }
+
+    private StoreCommand.Result run(String line, ByteArrayOutputStream output) {
         List<String> words = new ArrayList<>(
                 WORD.matcher(line).results().map(word -> argument(word.group())).toList());
         try {
@@ -53,7 +73,7 @@ public record InProcessCommand(Path inputs, Map<String, String> environment) {
                 input = Files.readAllBytes(Path.of(words.get(redirect + 1)));
                 words.subList(redirect, redirect + 2).clear();
             }
-            return run(words.toArray(String[]::new), new ByteArrayInputStream(input));
+            return run(words.toArray(String[]::new), new ByteArrayInputStream(input), output);
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the input of " + line, e);
         } catch (ReflectiveOperationException e) {
@@ -61,10 +81,9 @@ public record InProcessCommand(Path inputs, Map<String, String> environment) {
         }
     }
 
-    private StoreCommand.Result run(String[] arguments, InputStream input) throws ReflectiveOperationException {
+    private StoreCommand.Result run(String[] arguments, InputStream input, ByteArrayOutputStream output) throws ReflectiveOperationException {
         Class<?> terminal = LOADER.loadClass("dev.store.cli.print.Terminal");
         Class<?> context = LOADER.loadClass("dev.store.cli.command.Context");
-        ByteArrayOutputStream output = new ByteArrayOutputStream();
         Object around = context.getConstructor(
                         Map.class, InputStream.class, OutputStream.class, PrintStream.class, terminal)
                 .newInstance(
