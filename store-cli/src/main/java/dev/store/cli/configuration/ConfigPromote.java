@@ -1,5 +1,10 @@
 package dev.store.cli.configuration;
 
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import dev.store.api.v1.ConfigEntry;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Context;
 import java.util.List;
@@ -24,6 +29,10 @@ import picocli.CommandLine.Parameters;
             "  store config promote test:shop live:shop --secret pay/api-key --yes"
         })
 final class ConfigPromote extends PlanCommand {
+    /** Matches a comment that {@code apply} or an earlier promotion has written, alone or after the user's own. */
+    private static final Pattern COMMIT =
+            Pattern.compile("(?s)(?:^| \\()(?:promoted from \\S+, )?(git [^\\s(),]{1,128}(?:, dirty)?)\\)?\\z");
+
     @Parameters(index = "0", paramLabel = "SOURCE", description = "NAMESPACE or CONTEXT:NAMESPACE to copy from.")
     String from = "";
 
@@ -38,9 +47,25 @@ final class ConfigPromote extends PlanCommand {
     protected int run(BlockingClient client) {
         try (ConfigNamespace source = ConfigNamespace.open(this, client, from);
                 ConfigNamespace target = ConfigNamespace.open(this, client, to)) {
-            ConfigSet set = source.read(selection.groupsToRead(), true);
+            List<ConfigEntry> versions = new ArrayList<>();
+            ConfigSet set = source.read(selection.groupsToRead(), true, versions::add);
             selection.secrets.forEach(secret -> source.reveal(set, secret));
-            return run(new Source(set, from, "promoted from " + from, Set.of(), Map.of(), List.of()), target);
+            String origin = "promoted from " + from + commit(versions);
+            return run(new Source(set, from, origin, Set.of(), Map.of(), List.of()), target);
         }
+    }
+
+    /** Returns ", git COMMIT" if the newest of the promoted versions records a commit, and otherwise an empty string. */
+    private String commit(List<ConfigEntry> versions) {
+        return versions.stream()
+                .filter(version -> {
+                    String name = ConfigText.name(version.getKey());
+                    return selection.includes(name) && (!version.getSecret() || selection.secrets.contains(name));
+                })
+                .max(Comparator.comparingLong(ConfigEntry::getRevision))
+                .map(newest -> COMMIT.matcher(newest.getComment()))
+                .filter(Matcher::find)
+                .map(found -> ", " + found.group(1))
+                .orElse("");
     }
 }

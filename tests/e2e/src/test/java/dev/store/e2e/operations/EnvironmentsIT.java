@@ -422,6 +422,37 @@ class EnvironmentsIT {
     }
 
     @Test
+    void aPromotionRecordsTheCommitOfTheNewestSelectedVersion() throws IOException {
+        write("pay/a", "1");
+        write("pay/b", "1");
+        apply("--yes --commit c0ffee1", 0);
+        write("pay/a", "2");
+        apply("--yes --commit c0ffee2 -m 'raise (a)'", 0);
+        inStaging("publish other/c 1 -m 'not from git'");
+        String promote = "config promote " + staging + " " + production + " --yes --prune";
+        String history = "config history -o json -n " + production;
+
+        store.succeed(promote + " --group pay");
+        assertThat(store.succeed(history + " pay/b")).contains("\"promoted from " + staging + ", git c0ffee2\"");
+        store.succeed(promote);
+        assertThat(store.succeed(history + " other/c")).contains("\"promoted from " + staging + "\"");
+
+        Files.delete(directory.resolve("pay/b"));
+        apply("--yes --prune --group pay --commit c0ffee3", 0);
+        store.succeed(promote);
+        assertThat(store.succeed(history + " pay/b")).contains(", git c0ffee3\"");
+    }
+
+    @Test
+    void aRoleForOneEntryCanApplyIt() throws IOException {
+        write("pay/a", "1");
+        store.succeed("role add " + staging);
+        store.succeed("role grant " + staging + " read,write pay/a --kind configuration -n " + staging);
+
+        apply("--yes --prune --entry pay/a --token " + token(store, staging, staging), 0);
+    }
+
+    @Test
     void applyingAnExportReproducesTheNamespace() throws IOException {
         write("schema", "{}");
         inStaging("publish pay/a 'a: 1' -t yaml -l team=core --description why");
