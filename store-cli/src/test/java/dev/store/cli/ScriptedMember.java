@@ -1,17 +1,17 @@
 package dev.store.cli;
 
-import dev.store.api.v1.ConfigPlanResponse;
-import dev.store.api.v1.ConfigPlanRequest;
-import dev.store.api.v1.ConfigPlanItem;
-import dev.store.api.v1.ConfigDraft;
-import dev.store.api.v1.ResponseHeader;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigApplyResponse;
+import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigPlanItem;
+import dev.store.api.v1.ConfigPlanRequest;
+import dev.store.api.v1.ConfigPlanResponse;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
+import dev.store.api.v1.ResponseHeader;
 import dev.store.api.v1.SubscribeResponse;
 import dev.store.api.v1.SubscriptionError;
 import dev.store.api.v1.SubscriptionUpdate;

@@ -1,22 +1,23 @@
 package dev.store.api.plan;
 
-import java.util.Collections;
-import java.util.stream.Collectors;
-import java.util.Comparator;
+import dev.store.api.Internal;
+import dev.store.api.Limits;
+import dev.store.api.configuration.Receipts;
 import dev.store.api.v1.ConfigHealth;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigReleaseInstance;
 import java.time.Duration;
-import dev.store.api.Internal;
-import dev.store.api.Limits;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
-import java.util.function.LongSupplier;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
-import dev.store.api.configuration.Receipts;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
 /**
  * Decides whether the instances that get a canary version may pass it on: they must all run it, and stay healthy, for the soak time.
  * The leader uses it for each stage of a release, and the command line for {@code gray promote --wait}. Not thread-safe.
@@ -37,7 +38,11 @@ public final class HealthGate {
     private static final long NEVER = Long.MIN_VALUE / 2;
 
     /** What the caller should do. */
-    public enum Outcome { WAIT, PASS, FAIL }
+    public enum Outcome {
+        WAIT,
+        PASS,
+        FAIL
+    }
 
     /** @param reason what the gate waits for, or why it has failed */
     public record Verdict(Outcome outcome, String reason) {}
@@ -54,11 +59,13 @@ public final class HealthGate {
         boolean wasReady;
         /** It has asked for a restart, so it may disappear until it runs the version. */
         boolean restarting;
+
         Set<Long> streams = Set.of();
         int reconnections;
         long missingSince = NEVER;
         /** The start of a failure that has not been judged, and its description. */
         long failedSince = NEVER;
+
         String failure = "";
         long lastTrouble = NEVER;
         /** Why it keeps the gate from passing now; empty if it does not. */
@@ -106,7 +113,8 @@ public final class HealthGate {
 
     /** Whether a subscriber runs its target version. A deleted entry has none, but a subscriber can reject the deletion. */
     public static boolean isRunning(ConfigReceipt status) {
-        return status.getFailure().isEmpty() && (status.getMeantVersion() == 0 || status.getMeantVersion() == status.getRunningVersion());
+        return status.getFailure().isEmpty()
+                && (status.getMeantVersion() == 0 || status.getMeantVersion() == status.getRunningVersion());
     }
 
     /** The service in an id of the form SERVICE/NODE/ID; empty for an id without one. */
@@ -120,7 +128,8 @@ public final class HealthGate {
      * @param selected whether a subscriber gets the canary version
      * @param silentMembers the members whose subscribers are missing from the list
      */
-    public Verdict observe(List<ConfigReceipt> subscribers, Predicate<ConfigReceipt> selected, List<String> silentMembers) {
+    public Verdict observe(
+            List<ConfigReceipt> subscribers, Predicate<ConfigReceipt> selected, List<String> silentMembers) {
         long now = nanoTime.getAsLong() - createdNanos;
         // Nobody has watched the instances during a long pause.
         if (!silentMembers.equals(silent) || now - lastObserved > graceNanos) {
@@ -129,18 +138,29 @@ public final class HealthGate {
             soakingSince = NEVER;
         }
         lastObserved = now;
-        Map<String, List<ConfigReceipt>> rows = subscribers.stream().collect(Collectors.groupingBy(row -> row.getInstance().getId()));
+        Map<String, List<ConfigReceipt>> rows = subscribers.stream()
+                .collect(Collectors.groupingBy(row -> row.getInstance().getId()));
         rows.forEach((id, own) -> present(instances.computeIfAbsent(id, Instance::new), own, selected, now));
-        instances.values().stream().filter(instance -> !rows.containsKey(instance.id)).forEach(instance -> missing(instance, now));
-        instances.values().removeIf(instance -> !instance.required && instance.missingSince != NEVER && now - instance.missingSince > soakNanos + 3 * graceNanos
-                && instances.size() > Limits.CONFIG_STAGE_INSTANCES);
+        instances.values().stream()
+                .filter(instance -> !rows.containsKey(instance.id))
+                .forEach(instance -> missing(instance, now));
+        instances
+                .values()
+                .removeIf(instance -> !instance.required
+                        && instance.missingSince != NEVER
+                        && now - instance.missingSince > soakNanos + 3 * graceNanos
+                        && instances.size() > Limits.CONFIG_STAGE_INSTANCES);
         return judge(now).map(reason -> new Verdict(Outcome.FAIL, reason)).orElseGet(() -> soak(now));
     }
 
     private void present(Instance instance, List<ConfigReceipt> rows, Predicate<ConfigReceipt> selected, long now) {
-        ConfigHealth health = rows.stream().map(ConfigReceipt::getHealth).max(Comparator.naturalOrder()).orElseThrow();
+        ConfigHealth health = rows.stream()
+                .map(ConfigReceipt::getHealth)
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
         boolean critical = health == ConfigHealth.CONFIG_HEALTH_CRITICAL;
-        Optional<ConfigReceipt> behind = rows.stream().filter(row -> !isRunning(row)).findFirst();
+        Optional<ConfigReceipt> behind =
+                rows.stream().filter(row -> !isRunning(row)).findFirst();
         Set<Long> streams = rows.stream().map(ConfigReceipt::getStreamId).collect(Collectors.toSet());
         boolean reconnected = !instance.streams.isEmpty() && Collections.disjoint(streams, instance.streams);
         instance.streams = streams;
@@ -159,7 +179,8 @@ public final class HealthGate {
         instance.restarting &= behind.isPresent() || unhealthy;
         instance.wasReady |= behind.isEmpty() && !unhealthy;
         instance.required = instance.selected && (instance.required || requiresAll || instance.wasHealthy);
-        instance.obstacle = behind.map(row -> row.getFailure().isEmpty() ? "does not run the version yet" : "reported: " + row.getFailure())
+        instance.obstacle = behind.map(row ->
+                        row.getFailure().isEmpty() ? "does not run the version yet" : "reported: " + row.getFailure())
                 .orElse(unhealthy ? "is not healthy" : reconnected ? "has reconnected" : "");
     }
 
@@ -188,18 +209,29 @@ public final class HealthGate {
 
     /** Compares each service's selected instances with its other ones, and returns why the canary version has failed. */
     private Optional<String> judge(long now) {
-        Map<String, List<Instance>> services = instances.values().stream().collect(Collectors.groupingBy(instance -> service(instance.id)));
+        Map<String, List<Instance>> services =
+                instances.values().stream().collect(Collectors.groupingBy(instance -> service(instance.id)));
         for (List<Instance> service : services.values()) {
-            List<Instance> failed = service.stream().filter(instance -> instance.required && instance.failedSince != NEVER).toList();
-            Instance first = failed.stream().min(Comparator.comparingLong(instance -> instance.failedSince)).orElse(null);
-            List<Instance> others = service.stream().filter(instance -> !instance.selected && instance.wasReady).toList();
+            List<Instance> failed = service.stream()
+                    .filter(instance -> instance.required && instance.failedSince != NEVER)
+                    .toList();
+            Instance first = failed.stream()
+                    .min(Comparator.comparingLong(instance -> instance.failedSince))
+                    .orElse(null);
+            List<Instance> others = service.stream()
+                    .filter(instance -> !instance.selected && instance.wasReady)
+                    .toList();
             if (first == null || (now - first.failedSince < graceNanos && !others.isEmpty())) {
                 continue;
             }
-            long sharing = others.stream().filter(other -> other.lastTrouble >= first.failedSince - graceNanos).count();
-            long required = service.stream().filter(instance -> instance.required).count();
+            long sharing = others.stream()
+                    .filter(other -> other.lastTrouble >= first.failedSince - graceNanos)
+                    .count();
+            long required =
+                    service.stream().filter(instance -> instance.required).count();
             if (sharing == 0 || sharing * required < (long) failed.size() * others.size()) {
-                return Optional.of(first.id + " " + first.failure + (failed.size() > 1 ? ", and " + (failed.size() - 1) + " more instances failed" : ""));
+                return Optional.of(first.id + " " + first.failure
+                        + (failed.size() > 1 ? ", and " + (failed.size() - 1) + " more instances failed" : ""));
             }
             shared = "held, because instances without the release fail too: " + first.id + " " + first.failure;
             failed.forEach(instance -> instance.failedSince = NEVER);
@@ -208,14 +240,20 @@ public final class HealthGate {
     }
 
     private Verdict soak(long now) {
-        List<Instance> required = instances.values().stream().filter(instance -> instance.required).toList();
+        List<Instance> required = instances.values().stream()
+                .filter(instance -> instance.required)
+                .toList();
         List<String> obstacles = required.stream()
                 .filter(instance -> !instance.obstacle.isEmpty() || instance.failedSince != NEVER)
-                .map(instance -> instance.id + " " + (instance.obstacle.isEmpty() ? instance.failure : instance.obstacle))
+                .map(instance ->
+                        instance.id + " " + (instance.obstacle.isEmpty() ? instance.failure : instance.obstacle))
                 .toList();
         String waiting = "";
         if (!obstacles.isEmpty()) {
-            waiting = shared.isEmpty() ? obstacles.getFirst() + (obstacles.size() > 1 ? ", and " + (obstacles.size() - 1) + " more are not ready" : "") : shared;
+            waiting = shared.isEmpty()
+                    ? obstacles.getFirst()
+                            + (obstacles.size() > 1 ? ", and " + (obstacles.size() - 1) + " more are not ready" : "")
+                    : shared;
         } else if (required.isEmpty()) {
             waiting = "no subscriber runs the version";
         } else if (!silent.isEmpty() && now - silentChanged < graceNanos) {
@@ -227,7 +265,8 @@ public final class HealthGate {
         }
         shared = "";
         soakingSince = soakingSince == NEVER ? now : soakingSince;
-        return new Verdict(now - soakingSince >= soakNanos ? Outcome.PASS : Outcome.WAIT,
+        return new Verdict(
+                now - soakingSince >= soakNanos ? Outcome.PASS : Outcome.WAIT,
                 "soaking on " + (required.size() == 1 ? required.getFirst().id : required.size() + " instances"));
     }
 

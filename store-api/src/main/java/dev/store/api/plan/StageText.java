@@ -1,9 +1,10 @@
 package dev.store.api.plan;
 
-import java.util.stream.Collectors;
+import dev.store.api.Internal;
 import dev.store.api.v1.ConfigStage;
 import dev.store.api.v1.ConfigStages;
-import dev.store.api.Internal;
+import java.util.stream.Collectors;
+
 /** Describes the stages of a release, for the command line and for an approver. */
 @Internal
 public final class StageText {
@@ -14,8 +15,9 @@ public final class StageText {
         long soak = stages.getSoakMs();
         return stages.getStagesCount() == 0
                 ? "all at once"
-                : stages.getStagesList().stream().map(StageText::of).collect(Collectors.joining(", "))
-                        + "; " + (soak % 1_000 == 0 ? soak / 1_000 + " s" : soak + " ms") + " each" + (stages.getGated() ? ", and a gate command" : "");
+                : stages.getStagesList().stream().map(StageText::of).collect(Collectors.joining(", ")) + "; "
+                        + (soak % 1_000 == 0 ? soak / 1_000 + " s" : soak + " ms") + " each"
+                        + (stages.getGated() ? ", and a gate command" : "");
     }
 
     public static String of(ConfigStage stage) {

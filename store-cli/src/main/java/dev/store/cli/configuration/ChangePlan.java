@@ -1,23 +1,28 @@
 package dev.store.cli.configuration;
 
-import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.plan.PlanSteps;
+import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanItem.Action;
 import dev.store.api.v1.ConfigPlanStep;
-import dev.store.api.v1.ReviewChange;
 import java.util.List;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /**
  * A plan that a cluster has made for a source.
  *
  * @param revision at which the cluster compared
+ * @param release the unfinished staged release that has this plan; 0 if there is none
  */
 record ChangePlan(
-        String id, long revision, List<ConfigPlanItem> items, int unchanged, List<Step> steps, List<String> warnings) {
+        String id,
+        long revision,
+        List<ConfigPlanItem> items,
+        int unchanged,
+        List<Step> steps,
+        List<String> warnings,
+        long release) {
 
     /**
      * One write, which is sent directly or as a change request.

@@ -51,7 +51,8 @@ abstract class ConfigApprovalDecision extends CallCommand {
         long revision = response.getHeader().getRevision();
         if (json()) {
             Json json = RequestText.fields(new Json().object(), request)
-                    .field("revision", revision).field("release", response.getRelease())
+                    .field("revision", revision)
+                    .field("release", response.getRelease())
                     .array("entries");
             for (ConfigOutcome outcome : response.getOutcomesList()) {
                 ConfigText.key(json.object(), outcome.getKey())
@@ -64,9 +65,10 @@ abstract class ConfigApprovalDecision extends CallCommand {
             context.println("request " + request.getId() + " " + RequestText.state(request) + ": "
                     + RequestText.change(request, namespace()));
             ConfigText.printOutcomes(this, revision, response.getOutcomesList(), false);
-if (response.getRelease() != 0) {
-context.println("release " + response.getRelease() + " has started; see `store config release show " + response.getRelease() + "`");
-}
+            if (response.getRelease() != 0) {
+                context.println("release " + response.getRelease() + " has started; see `store config release show "
+                        + response.getRelease() + "`");
+            }
         }
         return ExitCode.OK;
     }

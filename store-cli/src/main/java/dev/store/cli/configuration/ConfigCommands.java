@@ -47,7 +47,8 @@ public final class ConfigCommands extends GroupCommand {
                 .addSubcommand(new ConfigApply(context))
                 .addSubcommand(new ConfigCompare(context))
                 .addSubcommand(new ConfigPromote(context))
-                .addSubcommand(ConfigReleaseCommands.tree(context)).addSubcommand(ConfigSchemaCommands.tree(context))
+                .addSubcommand(ConfigReleaseCommands.tree(context))
+                .addSubcommand(ConfigSchemaCommands.tree(context))
                 .addSubcommand(ConfigKeyCommands.tree(context))
                 .addSubcommand(new ConfigRetentionCommand(context));
     }

@@ -27,7 +27,10 @@ final class ConfigGrayList extends CallCommand {
             .cell("ENTRY", gray -> ConfigText.name(gray.getKey()))
             .number("CANARY", "version", ConfigGray::getVersion)
             .number("NEWEST", "newest_version", ConfigGray::getNewestVersion)
-            .text("RULE", "rule", gray -> gray.getRelease() == 0 ? rule(gray.getRule()) : "release " + gray.getRelease())
+            .text(
+                    "RULE",
+                    "rule",
+                    gray -> gray.getRelease() == 0 ? rule(gray.getRule()) : "release " + gray.getRelease())
             .flexible()
             .field(ConfigGrayList::autoAbort)
             .time("SINCE", "started_at_ms", ConfigGray::getStartedAtMs)

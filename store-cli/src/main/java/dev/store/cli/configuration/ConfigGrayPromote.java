@@ -1,22 +1,22 @@
 package dev.store.cli.configuration;
 
 import com.google.common.base.Ascii;
-import dev.store.api.v1.ConfigEntry;
-import dev.store.api.v1.ConfigHistoryRequest;
-import java.time.Duration;
 import dev.store.api.Limits;
-import dev.store.cli.print.Text;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigEndGrayRequest;
+import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrayResponse;
 import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
+import dev.store.cli.print.Text;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +57,8 @@ final class ConfigGrayPromote extends ConfigGrayChange {
             names = "--soak",
             paramLabel = "TIME",
             order = 2,
-            description = "How long the instances must run the version and stay healthy. Default: half of --wait, at most 10s.")
+            description =
+                    "How long the instances must run the version and stay healthy. Default: half of --wait, at most 10s.")
     @Nullable
     String soak;
 
@@ -78,7 +79,8 @@ final class ConfigGrayPromote extends ConfigGrayChange {
                 soak == null ? Math.min(DEFAULT_SOAK_MILLIS, millis / 2) : Durations.parseMillis("--soak", soak));
         long deadline = System.nanoTime() + millis * 1_000_000;
         RolloutStatus rolloutStatus = new RolloutStatus(client, namespace(), entry);
-        long tested = wait == null ? 0 : tested(client, rolloutStatus.awaitCanary(deadline, Duration.ofNanos(soakNanos)));
+        long tested =
+                wait == null ? 0 : tested(client, rolloutStatus.awaitCanary(deadline, Duration.ofNanos(soakNanos)));
         if (review.isRequest()) {
             return review.submit(this, client, ReviewChange.newBuilder().setPromoteGray(request(tested, List.of())));
         }
@@ -98,24 +100,44 @@ final class ConfigGrayPromote extends ConfigGrayChange {
     /** Returns the version that has passed, or fails. Without one, a promotion could take a version that another user has just started. */
     private long tested(BlockingClient client, RolloutStatus.Trial trial) {
         if (trial.version() == 0) {
-            throw new LocalFailure(ErrorCode.GRAY_NOT_FOUND.name(), "nothing was promoted; " + entry + " has no canary release" + lastAbort(client), "", ExitCode.NO);
+            throw new LocalFailure(
+                    ErrorCode.GRAY_NOT_FOUND.name(),
+                    "nothing was promoted; " + entry + " has no canary release" + lastAbort(client),
+                    "",
+                    ExitCode.NO);
         } else if (trial.obstacle().isEmpty()) {
             return trial.version();
         } else if (trial.failed()) {
-            client.unary(ConfigGrpc.getAbortGrayMethod(), endRequest(entry, List.of()).toBuilder()
-                    .setExpectedVersion(trial.version()).setComment(Ascii.truncate(trial.obstacle(), Limits.CONFIG_TEXT_CHARACTERS, "...")).build());
+            client.unary(
+                    ConfigGrpc.getAbortGrayMethod(),
+                    endRequest(entry, List.of()).toBuilder()
+                            .setExpectedVersion(trial.version())
+                            .setComment(Ascii.truncate(trial.obstacle(), Limits.CONFIG_TEXT_CHARACTERS, "..."))
+                            .build());
         }
-        throw new LocalFailure(ErrorCode.DEADLINE_EXCEEDED.name(), "nothing was promoted; " + trial.obstacle(),
-                trial.failed() ? "The canary release was aborted, so all instances get the old version again."
-                        : "See `store config receipts " + entry + "`. Correct the version, wait longer, or abort the release.",
+        throw new LocalFailure(
+                ErrorCode.DEADLINE_EXCEEDED.name(),
+                "nothing was promoted; " + trial.obstacle(),
+                trial.failed()
+                        ? "The canary release was aborted, so all instances get the old version again."
+                        : "See `store config receipts " + entry
+                                + "`. Correct the version, wait longer, or abort the release.",
                 ExitCode.UNAVAILABLE);
     }
 
     private String lastAbort(BlockingClient client) {
-        ConfigEntry last = client.unary(ConfigGrpc.getHistoryMethod(),
-                ConfigHistoryRequest.newBuilder().setNamespace(namespace()).setKey(ConfigText.key(entry)).setLimit(1).build()).getVersions(0);
+        ConfigEntry last = client.unary(
+                        ConfigGrpc.getHistoryMethod(),
+                        ConfigHistoryRequest.newBuilder()
+                                .setNamespace(namespace())
+                                .setKey(ConfigText.key(entry))
+                                .setLimit(1)
+                                .build())
+                .getVersions(0);
         return last.getGray() && last.getCanaryStepsCount() > 0
-                ? ", because version " + last.getVersion() + " was aborted: " + Text.escapeControls(last.getCanaryStepsList().getLast().getComment())
+                ? ", because version " + last.getVersion() + " was aborted: "
+                        + Text.escapeControls(
+                                last.getCanaryStepsList().getLast().getComment())
                 : "";
     }
 

@@ -1,33 +1,21 @@
 package dev.store.cli.configuration;
 
-import dev.store.cli.print.Json;
-import dev.store.api.Limits;
-import dev.store.api.configuration.Harm;
-import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigApplyRequest;
-import dev.store.api.v1.ConfigApplyResponse;
 import dev.store.api.v1.ConfigDraft;
-import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigPlanRequest;
-import dev.store.api.v1.ConfigPublishRequest;
-import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigSource;
-import dev.store.api.v1.ReviewChange;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
-import dev.store.cli.error.LocalFailure;
+import dev.store.cli.print.Json;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -97,7 +85,8 @@ final class ConfigImport extends CallCommand {
                 },
                 made -> made.plan.warnings());
         ChangePlan plan = planned.plan;
-        long releases = plan.steps().stream().filter(step -> !step.kind().getWaits()).count();
+        long releases =
+                plan.steps().stream().filter(step -> !step.kind().getWaits()).count();
         if (releases > 1) {
             context.err()
                     .println("store: " + releases

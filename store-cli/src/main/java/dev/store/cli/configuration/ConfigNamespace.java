@@ -1,14 +1,8 @@
 package dev.store.cli.configuration;
 
-import java.util.HashMap;
-import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
-import dev.store.api.v1.ConfigSummary;
+import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigBrowseRequest;
 import dev.store.api.v1.ConfigBrowseResponse;
-import com.google.protobuf.ByteString;
-import dev.store.api.plan.PlanSource;
-import dev.store.api.v1.ConfigDiffRequest;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigGrpc;
@@ -17,13 +11,16 @@ import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigListResponse;
 import dev.store.api.v1.ConfigListSchemasRequest;
 import dev.store.api.v1.ConfigSchema;
+import dev.store.api.v1.ConfigSummary;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.layouts.FileTree;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A namespace of some cluster, as the source or the target of a plan.
@@ -66,7 +63,7 @@ record ConfigNamespace(BlockingClient client, String name, String title) impleme
                     .setNamespace(name)
                     .setGroup(group)
                     .setWithContent(withContent)
-.setDeleted(versions != null);
+                    .setDeleted(versions != null);
             ConfigListResponse page;
             do {
                 // All pages show the revision of the first, so that they never mix two publications.

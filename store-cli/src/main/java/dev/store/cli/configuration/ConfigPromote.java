@@ -1,15 +1,15 @@
 package dev.store.cli.configuration;
 
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Context;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

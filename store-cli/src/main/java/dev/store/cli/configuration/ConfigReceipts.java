@@ -32,11 +32,12 @@ final class ConfigReceipts extends CallCommand {
             .number("RUNNING", "running_version", ConfigReceipt::getRunningVersion)
             .field((json, receipt) -> json.field("acknowledged_at_ms", receipt.getAcknowledgedAtMs()))
             .text("HEALTH", "health", receipt -> switch (receipt.getHealth()) {
-case CONFIG_HEALTH_HEALTHY -> "healthy";
-case CONFIG_HEALTH_CRITICAL -> "critical";
-case CONFIG_HEALTH_UNSPECIFIED, UNRECOGNIZED -> "";
-}).onlyIf(receipt -> receipt.getHealthValue() != 0)
-.text("FAILURE", "failure", ConfigReceipt::getFailure)
+                case CONFIG_HEALTH_HEALTHY -> "healthy";
+                case CONFIG_HEALTH_CRITICAL -> "critical";
+                case CONFIG_HEALTH_UNSPECIFIED, UNRECOGNIZED -> "";
+            })
+            .onlyIf(receipt -> receipt.getHealthValue() != 0)
+            .text("FAILURE", "failure", ConfigReceipt::getFailure)
             .flexible();
 
     @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")

@@ -1,18 +1,22 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigRelease;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
-import picocli.CommandLine.Command;
-import dev.store.api.v1.ConfigRelease;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
-import java.io.IOException;
 import dev.store.cli.print.Json;
+import java.io.IOException;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
+
 /** Base class of the commands that name one staged release. */
 @Command
 abstract class ConfigReleaseCommand extends CallCommand {
-    @Parameters(index = "0", paramLabel = "ID", description = "The number of the release, or its last digits, as in ..100.")
+    @Parameters(
+            index = "0",
+            paramLabel = "ID",
+            description = "The number of the release, or its last digits, as in ..100.")
     String id = "";
 
     ConfigReleaseCommand(Context context) {
@@ -32,7 +36,8 @@ abstract class ConfigReleaseCommand extends CallCommand {
         releases.abort(release.getId(), reason);
         ConfigRelease aborted = new ReleaseFollower(this, releases, release.getId(), null).follow();
         if (json()) {
-            context.println(ReleaseText.fields(new Json().object(), aborted).endObject().take());
+            context.println(
+                    ReleaseText.fields(new Json().object(), aborted).endObject().take());
         }
         return ExitCode.OK;
     }

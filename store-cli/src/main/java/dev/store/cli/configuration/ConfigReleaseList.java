@@ -1,12 +1,13 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigRelease;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
-import picocli.CommandLine.Command;
-import dev.store.api.v1.ConfigRelease;
 import dev.store.cli.command.Context;
-import java.io.IOException;
 import dev.store.cli.command.Listing;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+
 /** The {@code store config release list} command: list the staged releases, newest first. */
 @Command(name = "list", header = "List the staged releases, newest first.")
 final class ConfigReleaseList extends CallCommand {

@@ -1,8 +1,9 @@
 package dev.store.cli.configuration;
 
-import java.util.ArrayList;
-import picocli.CommandLine.Command;
-import java.util.Comparator;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigApplyResponse;
 import dev.store.api.v1.ConfigGrpc;
@@ -10,24 +11,28 @@ import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigRelease;
 import dev.store.api.v1.ConfigReleaseChange;
 import dev.store.api.v1.ConfigSchema;
-import java.util.function.Consumer;
-import dev.store.cli.command.Context;
-import dev.store.api.error.ErrorCode;
-import dev.store.cli.error.ExitCode;
-import java.io.IOException;
-import dev.store.cli.print.Json;
-import dev.store.api.Limits;
-import java.util.List;
-import picocli.CommandLine.Mixin;
-import dev.store.cli.command.OperationIds;
-import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.ReviewChange;
-import dev.store.api.error.StoreException;
+import dev.store.cli.command.Context;
+import dev.store.cli.command.OperationIds;
+import dev.store.cli.error.ExitCode;
+import dev.store.cli.print.Json;
 import dev.store.cli.print.Text;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
 /** The {@code store config release rollback} command: restore all entries and schemas that a staged release has changed. */
-@Command(name = "rollback", header = "Restore all entries and schemas that a staged release has changed.",
-        description = {"All subscribers get the old content at once, as new versions. A release that is still running is aborted.",
-            "The command changes nothing if an entry has been changed again since the release."})
+@Command(
+        name = "rollback",
+        header = "Restore all entries and schemas that a staged release has changed.",
+        description = {
+            "All subscribers get the old content at once, as new versions. A release that is still running is aborted.",
+            "The command changes nothing if an entry has been changed again since the release."
+        })
 final class ConfigReleaseRollback extends ConfigReleaseCommand {
     /** The size of a change in a request, beyond its content. */
     private static final int CHANGE_BYTES = 300;
@@ -53,28 +58,46 @@ final class ConfigReleaseRollback extends ConfigReleaseCommand {
         List<ConfigReleaseChange> changes = releases.changes(release);
         List<ConfigApplyRequest> steps = steps(releases.target(), release, changes);
         if (review.isRequest() && steps.size() > 1) {
-            throw new IllegalArgumentException("--request: the rollback is too large for one change request (expected: --override REASON, or an apply of the old commit)");
+            throw new IllegalArgumentException(
+                    "--request: the rollback is too large for one change request (expected: --override REASON, or an apply of the old commit)");
         } else if (review.isRequest()) {
-            return review.submit(this, releases.target().client(), ReviewChange.newBuilder().setApply(steps.getFirst()));
+            return review.submit(
+                    this, releases.target().client(), ReviewChange.newBuilder().setApply(steps.getFirst()));
         }
-        Consumer<ConfigApplyResponse> warn = response -> ContentWarnings.fromServer(context, response.getWarningsList());
+        Consumer<ConfigApplyResponse> warn =
+                response -> ContentWarnings.fromServer(context, response.getWarningsList());
         if (steps.size() == 1) {
-            warn.accept(releases.target().client().unary(ConfigGrpc.getApplyMethod(), steps.getFirst().toBuilder().setOperation(OperationIds.next()).build()));
+            warn.accept(releases.target()
+                    .client()
+                    .unary(
+                            ConfigGrpc.getApplyMethod(),
+                            steps.getFirst().toBuilder()
+                                    .setOperation(OperationIds.next())
+                                    .build()));
         } else {
             // A release without stages gives all its steps to the subscribers at once.
-            int code = ReleaseFollower.exitCode(new ReleaseFollower(this, releases, releases.apply(0, steps, warn), null).follow());
+            int code = ReleaseFollower.exitCode(
+                    new ReleaseFollower(this, releases, releases.apply(0, steps, warn), null).follow());
             if (code != ExitCode.OK) {
                 return code;
             }
         }
-        context.println(json()
-                ? new Json().object().field("id", release.getId()).field("rolled_back", changes.size()).endObject().take()
-                : "rolled back release " + release.getId() + ": " + Text.count(changes.size(), "change", "changes"));
+        context.println(
+                json()
+                        ? new Json()
+                                .object()
+                                .field("id", release.getId())
+                                .field("rolled_back", changes.size())
+                                .endObject()
+                                .take()
+                        : "rolled back release " + release.getId() + ": "
+                                + Text.count(changes.size(), "change", "changes"));
         return ExitCode.OK;
     }
 
     /** Each change expects the state that the release has left. The release lists its schemas first, as a release must. */
-    private List<ConfigApplyRequest> steps(ConfigNamespace target, ConfigRelease release, List<ConfigReleaseChange> changes) {
+    private List<ConfigApplyRequest> steps(
+            ConfigNamespace target, ConfigRelease release, List<ConfigReleaseChange> changes) {
         String origin = "rollback of release " + release.getId();
         ConfigApplyRequest template = ConfigApplyRequest.newBuilder()
                 .setNamespace(target.name())
@@ -86,8 +109,12 @@ final class ConfigReleaseRollback extends ConfigReleaseCommand {
         List<ConfigApplyRequest.Builder> steps = new ArrayList<>();
         long bytes = 0;
         int count = 0;
-        for (ConfigReleaseChange change : changes.stream().sorted(Comparator.comparing(change -> !change.hasSchema())).toList()) {
-            long size = CHANGE_BYTES + change.getPreviousBytes() + change.getPreviousSchema().size();
+        for (ConfigReleaseChange change : changes.stream()
+                .sorted(Comparator.comparing(change -> !change.hasSchema()))
+                .toList()) {
+            long size = CHANGE_BYTES
+                    + change.getPreviousBytes()
+                    + change.getPreviousSchema().size();
             if (steps.isEmpty() || count == Limits.CONFIG_STEP_CHANGES || bytes + size > PlanSteps.REQUEST_BYTES) {
                 steps.add(template.toBuilder());
                 bytes = 0;
@@ -106,16 +133,27 @@ final class ConfigReleaseRollback extends ConfigReleaseCommand {
     private static void undo(ConfigNamespace target, ConfigReleaseChange change, ConfigApplyRequest.Builder step) {
         ConfigKey key = change.getKey();
         if (change.hasSchema()) {
-            ConfigSchema present = target.schemas(key.getGroup()).stream().filter(schema -> schema.getName().equals(key.getName()))
-                    .findFirst().orElse(ConfigSchema.getDefaultInstance());
+            ConfigSchema present = target.schemas(key.getGroup()).stream()
+                    .filter(schema -> schema.getName().equals(key.getName()))
+                    .findFirst()
+                    .orElse(ConfigSchema.getDefaultInstance());
             if (!present.getSchema().equals(change.getSchema())) {
-                throw new StoreException(ErrorCode.VERSION_CONFLICT, "the schema of " + ConfigText.name(key) + " has been changed since the release");
+                throw new StoreException(
+                        ErrorCode.VERSION_CONFLICT,
+                        "the schema of " + ConfigText.name(key) + " has been changed since the release");
             }
-            step.addSchemasBuilder().setGroup(key.getGroup()).setName(key.getName()).setSchema(change.getPreviousSchema()).setExpectedRevision(present.getRevision());
+            step.addSchemasBuilder()
+                    .setGroup(key.getGroup())
+                    .setName(key.getName())
+                    .setSchema(change.getPreviousSchema())
+                    .setExpectedRevision(present.getRevision());
         } else if (change.getPreviousVersion() == 0) {
             step.addDeletionsBuilder().setKey(key).setExpectedVersion(change.getVersion());
         } else {
-            step.addRestorationsBuilder().setKey(key).setVersion(change.getPreviousVersion()).setExpectedVersion(change.getDeletion() ? 0 : change.getVersion());
+            step.addRestorationsBuilder()
+                    .setKey(key)
+                    .setVersion(change.getPreviousVersion())
+                    .setExpectedVersion(change.getDeletion() ? 0 : change.getVersion());
         }
     }
 }

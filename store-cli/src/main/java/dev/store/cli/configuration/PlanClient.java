@@ -1,9 +1,5 @@
 package dev.store.cli.configuration;
 
-import java.util.Map;
-import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import dev.store.api.v1.ConfigDraft;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.MessageLite;
 import dev.store.api.error.ErrorCode;
@@ -11,18 +7,19 @@ import dev.store.api.error.StoreException;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.ConfigApplyRequest;
+import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigPlanResponse;
 import dev.store.api.v1.ConfigSource;
-import dev.store.api.v1.ReviewChange;
 import dev.store.cli.command.Context;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
-import java.util.function.Function;
-import java.util.function.UnaryOperator;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Sends a source to a cluster, and reads the plan that it makes.
@@ -96,6 +93,12 @@ record PlanClient(
             } else if (!response.getPending()) {
                 items.addAll(response.getItemsList());
                 if (!response.getMore()) {
+                    if (request.getStaged() && !response.getStaged()) {
+                        // That member would give the changes to all subscribers at once.
+                        throw new StoreException(
+                                ErrorCode.NOT_READY,
+                                "a member is too old for --stages (expected: a cluster whose members are all upgraded)");
+                    }
                     return plan(uploaded, response, items.stream().filter(kept).toList());
                 }
                 request.setOffset(items.size()).setPlanId(response.getPlanId());
@@ -137,7 +140,11 @@ record PlanClient(
             List<ConfigApplyRequest.Builder> requests =
                     PlanSteps.requests(new PlanSource(uploaded, false), items, last.getStepsCount());
             for (int i = 0; i < requests.size(); i++) {
-                ConfigApplyRequest.Builder step = requests.get(i).mergeFrom(template).setNamespace(target.name());
+                ConfigApplyRequest.Builder step =
+                        requests.get(i).mergeFrom(template).setNamespace(target.name());
+                if (step.hasRelease()) {
+                    step.getReleaseBuilder().setPlanId(last.getPlanId()).setSteps(requests.size());
+                }
                 if (isImport()) {
                     step.getDraftsBuilderList().forEach(ConfigDraft.Builder::clearExpectedVersion);
                 }
@@ -152,6 +159,7 @@ record PlanClient(
                 items,
                 last.getUnchanged(),
                 steps,
-                last.getWarningsList());
+                last.getWarningsList(),
+                last.getRelease());
     }
 }

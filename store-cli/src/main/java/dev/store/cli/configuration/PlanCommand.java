@@ -5,7 +5,9 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigPlanItem;
+import dev.store.api.v1.ConfigRelease;
 import dev.store.api.v1.ConfigSource;
+import dev.store.api.v1.ConfigStages;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
@@ -15,6 +17,7 @@ import dev.store.cli.print.Json;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -62,6 +65,9 @@ abstract class PlanCommand extends CallCommand {
 
     @Mixin
     final ReviewOptions review = new ReviewOptions();
+
+    @Mixin
+    final StageOptions stages = new StageOptions();
 
     /**
      * The state that the target should get.
@@ -125,9 +131,15 @@ abstract class PlanCommand extends CallCommand {
                             : "plan " + plan.id() + ": " + plan.counts());
             context.out().flush();
         }
-        if (!dryRun && !plan.isEmpty()) {
+        StagedRun staged = new StagedRun(this, client, plan, stages.gate);
+        Optional<ConfigRelease> release = Optional.empty();
+        if (!dryRun && staged.isDirect()) {
+            release = staged.run(() ->
+                    ProtectionPrompt.confirmPlan(this, yes, client.target().title()));
+        } else if (!dryRun && !plan.isEmpty()) {
             write(client, plan, document);
         }
+        release.ifPresent(ended -> staged.fields(document, ended));
         if (json()) {
             context.println(document.endObject().take());
         }
@@ -135,17 +147,20 @@ abstract class PlanCommand extends CallCommand {
             return plan.isEmpty() ? ExitCode.OK : ExitCode.DIFFERENT;
         }
         PlanExecutor.requireNothingWaits(plan);
-        return ExitCode.OK;
+        return release.map(staged::exitCode).orElse(ExitCode.OK);
     }
 
     private PlanClient client(Source source, ConfigNamespace target) {
-        ConfigApplyRequest template = ConfigApplyRequest.newBuilder()
+        ConfigApplyRequest.Builder template = ConfigApplyRequest.newBuilder()
                 .setAuthor(authorOptions.author(context))
                 .setComment(comment(source.origin))
                 .setOverrideReason(review.overrideReason())
                 .setForce(force.force)
-                .addAllAllow(allow.harms)
-                .build();
+                .addAllAllow(allow.harms);
+        ConfigStages staged = stages.parse();
+        if (staged != null) {
+            template.getReleaseBuilder().setStages(staged);
+        }
         ConfigSource wanted =
                 selection.source(source.set).addAllScope(source.groups).build();
         if (source.set.entries.isEmpty() && (prune || source.set.schemas.isEmpty())) {
@@ -153,7 +168,14 @@ abstract class PlanCommand extends CallCommand {
                     "source: " + source.title
                             + " has no selected entries (expected: at least one; to delete entries, use `store config delete`)");
         }
-        return new PlanClient(context, target, wanted, PlanClient.options(review, dryRun, prune), template);
+        return new PlanClient(
+                context,
+                target,
+                wanted,
+                PlanClient.options(review, dryRun, prune).toBuilder()
+                        .setStaged(staged != null)
+                        .build(),
+                template.build());
     }
 
     /** A misread source is the likelier cause of an invalid plan that deletes something, so that error comes first. */

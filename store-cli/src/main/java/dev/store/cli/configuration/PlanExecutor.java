@@ -1,25 +1,17 @@
 package dev.store.cli.configuration;
 
-import java.util.Optional;
-import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigApplyResponse;
-import dev.store.api.v1.ConfigDeleteResponse;
-import dev.store.api.v1.ConfigDeleteSchemaRequest;
 import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigPlanItem;
-import dev.store.api.v1.ConfigPublishRequest;
-import dev.store.api.v1.ConfigPublishResponse;
-import dev.store.api.v1.ConfigSetSchemaRequest;
-import dev.store.api.v1.OperationId;
 import dev.store.api.v1.ReviewChange;
 import dev.store.api.v1.ReviewGrpc;
 import dev.store.api.v1.ReviewSubmitRequest;
 import dev.store.api.v1.ReviewSubmitResponse;
-import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
 import dev.store.cli.error.ExitCode;
@@ -30,6 +22,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -70,8 +63,7 @@ final class PlanExecutor {
     }
 
     void execute(Listener listener) throws IOException {
-        Optional<TargetCheck> check =
-                client.isImport() ? Optional.empty() : Optional.of(new TargetCheck(client, plan));
+        Optional<TargetCheck> check = client.isImport() ? Optional.empty() : Optional.of(new TargetCheck(client, plan));
         check.ifPresent(TargetCheck::requireUnchanged);
         try {
             for (ChangePlan.Step step : plan.steps()) {
@@ -128,7 +120,9 @@ final class PlanExecutor {
         ConfigApplyResponse response = target.client()
                 .unary(
                         ConfigGrpc.getApplyMethod(),
-                        step.write().toBuilder().setOperation(OperationIds.next()).build());
+                        step.write().toBuilder()
+                                .setOperation(OperationIds.next())
+                                .build());
         warn(response.getWarningsList());
         revision = response.getHeader().getRevision();
         applied += step.changes().size();

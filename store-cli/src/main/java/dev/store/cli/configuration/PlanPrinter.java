@@ -1,6 +1,5 @@
 package dev.store.cli.configuration;
 
-import java.util.regex.Pattern;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanItem.Action;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Prints a plan as text or JSON. It never prints the content of an entry that is a secret on either side. */
@@ -87,7 +87,9 @@ record PlanPrinter(Context context, ConfigSet source, ChangePlan plan) {
         if (entry == null
                 || item.getAction() != Action.ACTION_CREATE
                 || item.getDraft().getSecret()) {
-            return item.getSchema() ? item.getDiff() : DIFF_HEADER.matcher(item.getDiff()).replaceFirst("");
+            return item.getSchema()
+                    ? item.getDiff()
+                    : DIFF_HEADER.matcher(item.getDiff()).replaceFirst("");
         }
         return entry.draft()
                 .getContent()

@@ -1,12 +1,9 @@
 package dev.store.cli.configuration;
 
-import java.util.Map;
-import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.Sha256;
 import dev.store.api.plan.PlanSource;
-import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigPlanItem;
@@ -18,6 +15,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -77,6 +75,11 @@ final class PlanRounds {
         List<ConfigDraft> changed = new ArrayList<>(byPlaceholders.get(false));
         changed.addAll(byPlaceholders.get(true));
         List<List<ConfigDraft>> rounds = divide(changed);
+        if (rounds.size() > 1 && client.options().getStaged()) {
+            throw new StoreException(
+                    ErrorCode.TOO_LARGE,
+                    "the changes do not fit into a member's memory for plans (expected: fewer in a staged release; release a part at a time with --group)");
+        }
         ConfigPlanRequest options = client.options().toBuilder()
                 .setForce(client.options().getForce() || rounds.size() > 1)
                 .build();
@@ -111,7 +114,9 @@ final class PlanRounds {
                 .filter(schema -> groups.contains(schema.getGroup()))
                 .forEach(part::addSchemas);
         return round(
-                part, options.toBuilder().setPrune(false).build(), item -> !item.getSchema() && keys.contains(item.getKey()));
+                part,
+                options.toBuilder().setPrune(false).build(),
+                item -> !item.getSchema() && keys.contains(item.getKey()));
     }
 
     /** Plans these entries and all that is not an entry of the source. The other entries are withheld, so that none is pruned. */
@@ -171,7 +176,8 @@ final class PlanRounds {
                         .toList(),
                 unchanged + plans.stream().mapToInt(ChangePlan::unchanged).sum(),
                 plans.stream().flatMap(plan -> plan.steps().stream()).toList(),
-                warnings.stream().distinct().toList());
+                warnings.stream().distinct().toList(),
+                plans.getFirst().release());
     }
 
     private static String joinedId(String first, String second) {

@@ -1,5 +1,6 @@
 package dev.store.cli.configuration;
 
+import com.google.common.collect.Lists;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigApplyResponse;
 import dev.store.api.v1.ConfigDecideReleaseRequest;
@@ -9,21 +10,28 @@ import dev.store.api.v1.ConfigListReleasesRequest;
 import dev.store.api.v1.ConfigRelease;
 import dev.store.api.v1.ConfigReleaseChange;
 import dev.store.api.v1.ConfigReleaseResponse;
+import dev.store.cli.command.OperationIds;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import java.util.List;
-import com.google.common.collect.Lists;
-import dev.store.cli.command.OperationIds;
+
 /** Reads and decides the staged releases of one namespace. */
 record ReleaseClient(ConfigNamespace target) {
     /** Newest first. */
     List<ConfigRelease> list() {
-        return target.client().unary(ConfigGrpc.getListReleasesMethod(), ConfigListReleasesRequest.newBuilder().setNamespace(target.name()).build()).getReleasesList();
+        return target.client()
+                .unary(
+                        ConfigGrpc.getListReleasesMethod(),
+                        ConfigListReleasesRequest.newBuilder()
+                                .setNamespace(target.name())
+                                .build())
+                .getReleasesList();
     }
 
     /** Expands an id that may be given by its last digits. */
     long id(String given) {
-        return ShortNumbers.expand("release", given, before -> before == 0 ? Lists.transform(list(), ConfigRelease::getId) : List.of());
+        return ShortNumbers.expand(
+                "release", given, before -> before == 0 ? Lists.transform(list(), ConfigRelease::getId) : List.of());
     }
 
     ConfigRelease get(long id) {
@@ -32,13 +40,18 @@ record ReleaseClient(ConfigNamespace target) {
 
     List<ConfigReleaseChange> changes(ConfigRelease release) {
         return IntStream.range(0, release.getAppliedSteps())
-                .mapToObj(step -> read(ConfigGetReleaseRequest.newBuilder().setId(release.getId()).setStep(step)))
+                .mapToObj(step -> read(ConfigGetReleaseRequest.newBuilder()
+                        .setId(release.getId())
+                        .setStep(step)))
                 .flatMap(response -> response.getChangesList().stream())
                 .toList();
     }
 
     private ConfigReleaseResponse read(ConfigGetReleaseRequest.Builder request) {
-        return target.client().unary(ConfigGrpc.getGetReleaseMethod(), request.setNamespace(target.name()).build());
+        return target.client()
+                .unary(
+                        ConfigGrpc.getGetReleaseMethod(),
+                        request.setNamespace(target.name()).build());
     }
 
     void abort(long id, String reason) {
@@ -50,7 +63,12 @@ record ReleaseClient(ConfigNamespace target) {
     }
 
     private void decide(ConfigDecideReleaseRequest.Builder request) {
-        target.client().unary(ConfigGrpc.getDecideReleaseMethod(), request.setNamespace(target.name()).setOperation(OperationIds.next()).build());
+        target.client()
+                .unary(
+                        ConfigGrpc.getDecideReleaseMethod(),
+                        request.setNamespace(target.name())
+                                .setOperation(OperationIds.next())
+                                .build());
     }
 
     /**

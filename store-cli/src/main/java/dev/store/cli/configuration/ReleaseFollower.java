@@ -1,22 +1,22 @@
 package dev.store.cli.configuration;
 
-import java.util.ArrayList;
 import com.google.common.base.Ascii;
-import dev.store.cli.command.CallCommand;
-import dev.store.api.v1.ConfigRelease;
-import dev.store.api.v1.ConfigReleaseInstance;
-import java.time.Duration;
-import dev.store.api.error.ErrorCode;
-import dev.store.cli.error.ExitCode;
-import java.io.IOException;
-import java.util.List;
 import com.google.common.collect.Lists;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigRelease;
+import dev.store.api.v1.ConfigRelease.State;
+import dev.store.api.v1.ConfigReleaseInstance;
+import dev.store.cli.command.CallCommand;
+import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
+import dev.store.cli.programs.ShellCommand;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import dev.store.cli.programs.ShellCommand;
-import dev.store.api.error.StoreException;
-import dev.store.api.v1.ConfigRelease.State;
 
 /**
  * Shows the progress of a staged release until it has ended in every region, and runs its gate command. The cluster advances the release,
@@ -56,7 +56,8 @@ final class ReleaseFollower {
                 ConfigRelease release = releases.get(id);
                 reachedNanos = System.nanoTime();
                 show(release);
-                if (release.getState() == State.STATE_ABORTED || (release.getState() == State.STATE_RELEASED && !awaitsRegions(release))) {
+                if (release.getState() == State.STATE_ABORTED
+                        || (release.getState() == State.STATE_RELEASED && !awaitsRegions(release))) {
                     return release;
                 } else if (release.getAwaitsGate() && gate != null) {
                     runGate(release, gate);
@@ -64,10 +65,17 @@ final class ReleaseFollower {
             } catch (StoreException e) {
                 int exit = ExitCode.of(e.code());
                 // A conflict means that the release has moved on while the gate command ran.
-                boolean passing = exit == ExitCode.UNAVAILABLE || exit == ExitCode.UNKNOWN || e.code() == ErrorCode.VERSION_CONFLICT;
-                if (!passing || System.nanoTime() - reachedNanos > OUTAGE.plus(GATE_TIMEOUT).toNanos()) {
-                    throw new LocalFailure(e.code().name(), "the outcome of release " + id + " is unknown: " + e.getMessage(),
-                            "The cluster continues the release. Run the command again to follow it.", ExitCode.UNKNOWN);
+                boolean passing = exit == ExitCode.UNAVAILABLE
+                        || exit == ExitCode.UNKNOWN
+                        || e.code() == ErrorCode.VERSION_CONFLICT;
+                if (!passing
+                        || System.nanoTime() - reachedNanos
+                                > OUTAGE.plus(GATE_TIMEOUT).toNanos()) {
+                    throw new LocalFailure(
+                            e.code().name(),
+                            "the outcome of release " + id + " is unknown: " + e.getMessage(),
+                            "The cluster continues the release. Run the command again to follow it.",
+                            ExitCode.UNKNOWN);
                 }
             }
             RolloutStatus.pause(POLL_MILLIS);
@@ -76,12 +84,17 @@ final class ReleaseFollower {
 
     private void show(ConfigRelease release) throws IOException {
         List<String> lines = new ArrayList<>();
-        if (release.getState() != State.STATE_ABORTING && release.getState() != State.STATE_PROMOTING
-                && !(release.getState() == State.STATE_RUNNING && release.getStatus().isEmpty())) {
+        if (release.getState() != State.STATE_ABORTING
+                && release.getState() != State.STATE_PROMOTING
+                && !(release.getState() == State.STATE_RUNNING
+                        && release.getStatus().isEmpty())) {
             lines.add(ReleaseText.progress(release));
         }
         if (release.getState() == State.STATE_RELEASED) {
-            release.getRegionsList().stream().filter(region -> region.getStateValue() != 0).map(ReleaseText::region).forEach(lines::add);
+            release.getRegionsList().stream()
+                    .filter(region -> region.getStateValue() != 0)
+                    .map(ReleaseText::region)
+                    .forEach(lines::add);
         }
         for (String line : lines) {
             if (!shown.contains(line)) {
@@ -106,16 +119,25 @@ final class ReleaseFollower {
         Duration quiet = Duration.ofNanos(System.nanoTime() - changedNanos);
         return release.getRegionsList().stream().anyMatch(region -> switch (region.getState()) {
             case STATE_RELEASED, STATE_ABORTED -> false;
-            case STATE_RUNNING, STATE_PROMOTING, STATE_ABORTING -> quiet.compareTo(OUTAGE.plusMillis(release.getStages().getSoakMs())) < 0;
+            case STATE_RUNNING, STATE_PROMOTING, STATE_ABORTING ->
+                quiet.compareTo(OUTAGE.plusMillis(release.getStages().getSoakMs())) < 0;
             case STATE_UNSPECIFIED, STATE_PREPARING, UNRECOGNIZED -> quiet.compareTo(REGION_SILENCE) < 0;
         });
     }
 
     private void runGate(ConfigRelease release, String script) throws IOException {
-        String failure = new ShellCommand("gate command", script, GATE_TIMEOUT).run(Map.of(
-                "STORE_RELEASE", String.valueOf(id),
-                "STORE_STAGE", String.valueOf(release.getStage()),
-                "STORE_STAGE_INSTANCES", Ascii.truncate(String.join("\n", Lists.transform(release.getInstancesList(), ConfigReleaseInstance::getId)), 100_000, "")));
+        String failure = new ShellCommand("gate command", script, GATE_TIMEOUT)
+                .run(Map.of(
+                        "STORE_RELEASE", String.valueOf(id),
+                        "STORE_STAGE", String.valueOf(release.getStage()),
+                        "STORE_STAGE_INSTANCES",
+                                Ascii.truncate(
+                                        String.join(
+                                                "\n",
+                                                Lists.transform(
+                                                        release.getInstancesList(), ConfigReleaseInstance::getId)),
+                                        100_000,
+                                        "")));
         if (failure.isEmpty()) {
             releases.pass(id, release.getStage());
         } else {
@@ -125,13 +147,21 @@ final class ReleaseFollower {
 
     /** Fails unless the release has reached all subscribers in all regions. Call it after the result is printed. */
     static int exitCode(ConfigRelease release) {
-        if (release.getState() == State.STATE_ABORTED || release.getRegionsList().stream().anyMatch(region -> region.getState() == State.STATE_ABORTED)) {
+        if (release.getState() == State.STATE_ABORTED
+                || release.getRegionsList().stream().anyMatch(region -> region.getState() == State.STATE_ABORTED)) {
             return ExitCode.NO;
         }
-        release.getRegionsList().stream().filter(region -> region.getState() != State.STATE_RELEASED).findFirst().ifPresent(region -> {
-            throw new LocalFailure(ErrorCode.DEADLINE_EXCEEDED.name(), "release " + release.getId() + " is complete here, but not in " + ReleaseText.region(region),
-                    "See `store region status` there. Run the command again to follow the release.", ExitCode.UNKNOWN);
-        });
+        release.getRegionsList().stream()
+                .filter(region -> region.getState() != State.STATE_RELEASED)
+                .findFirst()
+                .ifPresent(region -> {
+                    throw new LocalFailure(
+                            ErrorCode.DEADLINE_EXCEEDED.name(),
+                            "release " + release.getId() + " is complete here, but not in "
+                                    + ReleaseText.region(region),
+                            "See `store region status` there. Run the command again to follow the release.",
+                            ExitCode.UNKNOWN);
+                });
         return ExitCode.OK;
     }
 }

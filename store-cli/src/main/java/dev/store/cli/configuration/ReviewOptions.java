@@ -11,7 +11,6 @@ import dev.store.cli.command.OperationIds;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import java.io.IOException;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

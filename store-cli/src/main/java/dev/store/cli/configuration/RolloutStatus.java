@@ -1,15 +1,16 @@
 package dev.store.cli.configuration;
 
-import dev.store.cli.call.BlockingClient;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.plan.HealthGate;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigReceiptsRequest;
 import dev.store.api.v1.ConfigReceiptsResponse;
-import java.time.Duration;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.plan.HealthGate;
-import java.util.List;
-import dev.store.api.error.StoreException;
+import dev.store.cli.call.BlockingClient;
 import dev.store.cli.print.Text;
+import java.time.Duration;
+import java.util.List;
+
 /** Queries the rollout status of an entry, the version that each subscriber has acknowledged, and waits for it to change. */
 final class RolloutStatus {
     private static final long POLL_MILLIS = 200;
@@ -37,7 +38,12 @@ final class RolloutStatus {
     }
 
     ConfigReceiptsResponse fetch() {
-        return client.unary(ConfigGrpc.getReceiptsMethod(), ConfigReceiptsRequest.newBuilder().setNamespace(namespace).setKey(ConfigText.key(entry)).build());
+        return client.unary(
+                ConfigGrpc.getReceiptsMethod(),
+                ConfigReceiptsRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setKey(ConfigText.key(entry))
+                        .build());
     }
 
     /** The ids of the subscribers that do not run their target version. */
@@ -45,7 +51,9 @@ final class RolloutStatus {
         return response.getReceiptsList().stream()
                 .filter(receipt -> !HealthGate.isRunning(receipt)
                         // The failure can be that of a canary version which has been aborted since.
-                        && (receipt.getMeantVersion() != receipt.getRunningVersion() || receipt.getMeantVersion() == 0 || receipt.getMeantVersion() == response.getGrayVersion()))
+                        && (receipt.getMeantVersion() != receipt.getRunningVersion()
+                                || receipt.getMeantVersion() == 0
+                                || receipt.getMeantVersion() == response.getGrayVersion()))
                 .map(receipt -> receipt.getInstance().getId())
                 .toList();
     }
@@ -65,13 +73,20 @@ final class RolloutStatus {
                 version = response.getGrayVersion();
                 gate = new HealthGate(soak, HealthGate.GRACE, true, System::nanoTime);
             }
-            HealthGate.Verdict verdict = gate.observe(response.getReceiptsList(), receipt -> receipt.getMeantVersion() == response.getGrayVersion(), silent(response, grace));
+            HealthGate.Verdict verdict = gate.observe(
+                    response.getReceiptsList(),
+                    receipt -> receipt.getMeantVersion() == response.getGrayVersion(),
+                    silent(response, grace));
             if (verdict.outcome() == HealthGate.Outcome.PASS) {
                 return new Trial(version, "", false);
             } else if (verdict.outcome() == HealthGate.Outcome.FAIL) {
                 return new Trial(version, Text.escapeControls(verdict.reason()), true);
             } else if (!gate.isSoaking() && System.nanoTime() - deadline >= 0) {
-                return new Trial(version, "version " + version + " has not passed before the timeout: " + Text.escapeControls(verdict.reason()), false);
+                return new Trial(
+                        version,
+                        "version " + version + " has not passed before the timeout: "
+                                + Text.escapeControls(verdict.reason()),
+                        false);
             }
             pause(POLL_MILLIS);
         }
@@ -87,7 +102,8 @@ final class RolloutStatus {
                 return "";
             } else if (System.nanoTime() - deadline >= 0) {
                 return "behind: " + behind + ", unresponsive members: " + response.getSilentMembersList()
-                        + " (expected: all subscribers run their target version before the timeout)" + rejection(response, behind);
+                        + " (expected: all subscribers run their target version before the timeout)"
+                        + rejection(response, behind);
             }
             pause(POLL_MILLIS);
         }
@@ -109,15 +125,18 @@ final class RolloutStatus {
 
     /** Describes the recorded rejections of the canary version. */
     static String rejected(ConfigReceiptsResponse response) {
-        return "version " + response.getGrayVersion() + " was rejected by " + Text.escapeControls(String.join(", ", response.getRejectedByList()))
+        return "version " + response.getGrayVersion() + " was rejected by "
+                + Text.escapeControls(String.join(", ", response.getRejectedByList()))
                 + rejection(response, response.getRejectedByList());
     }
 
     private static String rejection(ConfigReceiptsResponse response, List<String> behind) {
         return response.getReceiptsList().stream()
-                .filter(receipt -> !receipt.getFailure().isEmpty() && behind.contains(receipt.getInstance().getId()))
+                .filter(receipt -> !receipt.getFailure().isEmpty()
+                        && behind.contains(receipt.getInstance().getId()))
                 .findFirst()
-                .map(receipt -> Text.escapeControls("; " + receipt.getInstance().getId() + " reported: " + receipt.getFailure()))
+                .map(receipt -> Text.escapeControls(
+                        "; " + receipt.getInstance().getId() + " reported: " + receipt.getFailure()))
                 .orElse("");
     }
 

@@ -1,7 +1,7 @@
 package dev.store.cli.configuration;
 
-import dev.store.api.error.StoreException;
 import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigOutcome;
@@ -14,7 +14,6 @@ import dev.store.cli.error.LocalFailure;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -50,8 +49,9 @@ final class TargetCheck {
         this.revision = plan.revision();
         this.sourceSchemas =
                 client.source().getSchemasList().stream().map(PlanSource::name).collect(Collectors.toSet());
-        plan.items().forEach(item -> (item.getSchema() ? schemaItems : entryItems)
-                .put(PlanSource.name(item.getKey()), item));
+        plan.items()
+                .forEach(item ->
+                        (item.getSchema() ? schemaItems : entryItems).put(PlanSource.name(item.getKey()), item));
         plan.steps().stream()
                 .filter(step -> step.kind().getNeedsApproval())
                 .forEach(step -> step.changes().forEach(item -> requested.add(PlanPrinter.name(item))));

@@ -1,11 +1,11 @@
 package dev.store.cli.programs;
 
-import java.io.InterruptedIOException;
 import dev.store.cli.process.OrphanKiller;
 import dev.store.cli.process.ProcessTree;
 import dev.store.cli.process.UserEnvironment;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +70,9 @@ public record ShellCommand(String role, String script, Duration timeout) {
 
     /** Runs the command with further variables and its output on standard error, and returns why it failed, or the empty string. */
     public String run(Map<String, String> variables) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", "exec >&2; " + script).redirectOutput(Redirect.DISCARD).redirectError(Redirect.INHERIT);
+        ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", "exec >&2; " + script)
+                .redirectOutput(Redirect.DISCARD)
+                .redirectError(Redirect.INHERIT);
         UserEnvironment.restore(builder.environment());
         builder.environment().putAll(variables);
         try {

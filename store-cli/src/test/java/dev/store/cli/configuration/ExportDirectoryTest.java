@@ -15,7 +15,6 @@ import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigListResponse;
 import dev.store.api.v1.ConfigListSchemasResponse;
 import dev.store.api.v1.ConfigOutcome;
-import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPublishResponse;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.ResponseHeader;
@@ -195,8 +194,7 @@ class ExportDirectoryTest {
             CommandRun run = CommandRun.against(member.endpoint())
                     .run("config", "import", directory.resolve("in").toString());
 
-            assertThat(run.err().lines())
-                    .hasSize(5);
+            assertThat(run.err().lines()).hasSize(5);
             assertThat(run.err()).contains("in/top.yaml", "in/pay/.env", "in/pay/eu", "in/linked", "pay/new");
             assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
         }

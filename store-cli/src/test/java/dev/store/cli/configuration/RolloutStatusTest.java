@@ -111,7 +111,7 @@ class RolloutStatusTest {
                             "--timeout=30s");
 
             assertThat(run.exitCode()).as(run.err()).isEqualTo(returns ? ExitCode.OK : ExitCode.UNAVAILABLE);
-            assertThat(run.err().contains("disconnected during the wait: [b]")).isEqualTo(!returns);
+            assertThat(run.err().contains("b is disconnected")).isEqualTo(!returns);
         }
     }
 }

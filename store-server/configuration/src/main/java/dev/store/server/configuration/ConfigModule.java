@@ -1,10 +1,7 @@
 package dev.store.server.configuration;
 
-import dev.store.server.discovery.DiscoveryModule;
-import dev.store.api.plan.HealthGate;
-import dev.store.server.configuration.delivery.InstanceHealth;
-import dev.store.server.configuration.release.staged.ReleaseController;
 import dev.store.api.error.StoreException;
+import dev.store.api.plan.HealthGate;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.SubscriptionCommand;
@@ -18,6 +15,7 @@ import dev.store.server.configuration.content.secret.KeyringView;
 import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.delivery.ChangeEncoder;
 import dev.store.server.configuration.delivery.ConfigDelivery;
+import dev.store.server.configuration.delivery.InstanceHealth;
 import dev.store.server.configuration.delivery.RolloutStatusCollector;
 import dev.store.server.configuration.delivery.SharedResolutions;
 import dev.store.server.configuration.delivery.SubscriberContext;
@@ -38,8 +36,9 @@ import dev.store.server.configuration.release.VersionExpiry;
 import dev.store.server.configuration.release.plan.PlanService;
 import dev.store.server.configuration.release.review.OpenRequests;
 import dev.store.server.configuration.release.review.ReviewService;
+import dev.store.server.configuration.release.staged.ReleaseController;
 import dev.store.server.configuration.upkeep.RetentionJob;
-import dev.store.server.discovery.regions.RegionView;
+import dev.store.server.discovery.DiscoveryModule;
 import dev.store.server.kernel.concurrent.RetentionClock;
 import dev.store.server.kernel.grpc.ResponseHeaders;
 import dev.store.server.kernel.metrics.MetricsCollector;
@@ -79,7 +78,7 @@ public final class ConfigModule implements ServerModule {
     private @Nullable PlanService plans;
 
     public ConfigModule(DiscoveryModule discovery, AccessModule access) {
-this.discovery = discovery;
+        this.discovery = discovery;
         this.access = access;
     }
 
@@ -116,7 +115,7 @@ this.discovery = discovery;
         ConfigContext context = context(serverContext, validator, secrets);
         shared = context;
         autoAbort = new AutoAbort(context);
-subscriptions.onRejection(autoAbort::rejected);
+        subscriptions.onRejection(autoAbort::rejected);
         RetentionClock clock = serverContext.threads().retentionClock();
         retention = new RetentionJob(serverContext.replica(), clock::nanoTime, serverContext.clock());
         serverContext.threads().every(serverContext.settings().history().checkInterval(), "retention", retention::tick);
@@ -138,8 +137,10 @@ subscriptions.onRejection(autoAbort::rejected);
                 new VersionExpiry(view, serverContext.clock()),
                 serverContext.authorizer(),
                 secrets,
-                references, copied, serverContext.replica()::featureLevel);
-}
+                references,
+                copied,
+                serverContext.replica()::featureLevel);
+    }
 
     private void serve(ServerContext serverContext, Ports ports, ConfigContext context, KeyManager manager) {
         ResponseHeaders headers = serverContext.headers();
@@ -158,10 +159,14 @@ subscriptions.onRejection(autoAbort::rejected);
                 serverContext.replica(),
                 records,
                 view,
-                subscriptions, new InstanceHealth(discovery.view()), serverContext.members()::channel, ROLLOUT_STATUS_TIMEOUT);
-ReleaseController releases = new ReleaseController(context, serverContext.replica(), rolloutStatus, HealthGate.GRACE);
-subscriptions.onRejection(releases::rejected);
-serverContext.threads().every(ReleaseController.INTERVAL, "staged-releases", releases::tick);
+                subscriptions,
+                new InstanceHealth(discovery.view()),
+                serverContext.members()::channel,
+                ROLLOUT_STATUS_TIMEOUT);
+        ReleaseController releases =
+                new ReleaseController(context, serverContext.replica(), rolloutStatus, HealthGate.GRACE);
+        subscriptions.onRejection(releases::rejected);
+        serverContext.threads().every(ReleaseController.INTERVAL, "staged-releases", releases::tick);
         serverContext
                 .threads()
                 .every(

@@ -1,24 +1,17 @@
 package dev.store.server.configuration;
 
-import dev.store.api.v1.ConfigListSchemasRequest;
-import dev.store.api.v1.ConfigListSchemasResponse;
-import dev.store.api.v1.ConfigSchema;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.Limits;
-import java.util.List;
-import dev.store.server.configuration.release.staged.ReleaseCalls;
-import dev.store.api.error.StoreException;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigListGraysRequest;
 import dev.store.api.v1.ConfigListGraysResponse;
-import dev.store.api.v1.ConfigPublishRequest;
-import dev.store.api.v1.ConfigPublishResponse;
-import dev.store.api.v1.ConfigSetRetentionRequest;
-import dev.store.api.v1.ConfigSetRetentionResponse;
+import dev.store.api.v1.ConfigListSchemasRequest;
+import dev.store.api.v1.ConfigListSchemasResponse;
+import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.request.Requests;
@@ -33,19 +26,18 @@ import dev.store.server.configuration.model.EntryState;
 import dev.store.server.configuration.release.ConfigContext;
 import dev.store.server.configuration.release.ConfigWrites;
 import dev.store.server.configuration.release.DraftValidation;
-import dev.store.server.configuration.release.OptimisticTxnRunner;
 import dev.store.server.configuration.release.plan.PlanService;
+import dev.store.server.configuration.release.staged.ReleaseCalls;
 import dev.store.server.kernel.admission.WorkClass;
 import dev.store.server.kernel.auth.MethodPermission;
 import dev.store.server.kernel.grpc.ServiceMethods;
 import io.grpc.BindableService;
-import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.function.BiFunction;
 
 /** The {@code store.v1.Config} service: validates requests and dispatches them. */
 final class ConfigService implements BindableService {
@@ -103,8 +95,8 @@ final class ConfigService implements BindableService {
                         ConfigGrpc.getListSchemasMethod(),
                         ConfigPermissions.readGroup(request -> request.getGroup()),
                         this::listSchemas)
-.unary(ConfigGrpc.getListReleasesMethod(), ConfigPermissions.readsSome(), releases::list)
-.unary(ConfigGrpc.getGetReleaseMethod(), ConfigPermissions.readsSome(), releases::get)
+                .unary(ConfigGrpc.getListReleasesMethod(), ConfigPermissions.readsSome(), releases::list)
+                .unary(ConfigGrpc.getGetReleaseMethod(), ConfigPermissions.readsSome(), releases::get)
                 .unary(
                         ConfigGrpc.getListGraysMethod(),
                         ConfigPermissions.readGroup(request -> request.getGroup()),
@@ -114,34 +106,43 @@ final class ConfigService implements BindableService {
 
     private ServiceMethods withWrites(ServiceMethods methods) {
         return methods.unary(ConfigGrpc.getPublishMethod(), ConfigPermissions.PUBLISH, writes::publish)
-.unary(ConfigGrpc.getPlanMethod(), ConfigPermissions.readsSome(), plans::plan)
-.unary(ConfigGrpc.getApplyMethod(), ConfigPermissions.APPLY, writes::apply)
-.unary(ConfigGrpc.getRollbackMethod(), ConfigPermissions.ROLLBACK, writes::rollback)
-.unary(ConfigGrpc.getDeleteMethod(), ConfigPermissions.DELETE, writes::delete)
-.unary(ConfigGrpc.getPurgeMethod(), ConfigPermissions.PURGE, writes::purge)
-.unary(ConfigGrpc.getSetRetentionMethod(), ConfigPermissions.SET_RETENTION, writes::setRetention)
-.unary(ConfigGrpc.getSetSchemaMethod(), ConfigPermissions.SET_SCHEMA, writes::setSchema)
-.unary(ConfigGrpc.getDeleteSchemaMethod(), ConfigPermissions.DELETE_SCHEMA, writes::deleteSchema)
-.unary(ConfigGrpc.getStartGrayMethod(), ConfigPermissions.START_GRAY, writes::startGray)
-.unary(ConfigGrpc.getPromoteGrayMethod(), ConfigPermissions.END_GRAY, writes::promoteGray)
-.unary(ConfigGrpc.getAbortGrayMethod(), ConfigPermissions.END_GRAY, writes::abortGray)
-.unary(ConfigGrpc.getDecideReleaseMethod(), ConfigPermissions.DECIDE_RELEASE, releases::decide);
-}
+                .unary(ConfigGrpc.getPlanMethod(), ConfigPermissions.readsSome(), plans::plan)
+                .unary(ConfigGrpc.getApplyMethod(), ConfigPermissions.APPLY, writes::apply)
+                .unary(ConfigGrpc.getRollbackMethod(), ConfigPermissions.ROLLBACK, writes::rollback)
+                .unary(ConfigGrpc.getDeleteMethod(), ConfigPermissions.DELETE, writes::delete)
+                .unary(ConfigGrpc.getPurgeMethod(), ConfigPermissions.PURGE, writes::purge)
+                .unary(ConfigGrpc.getSetRetentionMethod(), ConfigPermissions.SET_RETENTION, writes::setRetention)
+                .unary(ConfigGrpc.getSetSchemaMethod(), ConfigPermissions.SET_SCHEMA, writes::setSchema)
+                .unary(ConfigGrpc.getDeleteSchemaMethod(), ConfigPermissions.DELETE_SCHEMA, writes::deleteSchema)
+                .unary(ConfigGrpc.getStartGrayMethod(), ConfigPermissions.START_GRAY, writes::startGray)
+                .unary(ConfigGrpc.getPromoteGrayMethod(), ConfigPermissions.END_GRAY, writes::promoteGray)
+                .unary(ConfigGrpc.getAbortGrayMethod(), ConfigPermissions.END_GRAY, writes::abortGray)
+                .unary(ConfigGrpc.getDecideReleaseMethod(), ConfigPermissions.DECIDE_RELEASE, releases::decide);
+    }
 
-private CompletableFuture<ConfigListSchemasResponse> listSchemas(Caller caller, ConfigListSchemasRequest request) {
-String namespace = caller.namespace();
-String group = ConfigRequests.groupFilter(request.getGroup());
-Requests.read(request.getRead());
-return context.records().fresh(request.getRead()).thenApply(revision -> {
-List<ConfigSchema> schemas = context.view().schemasFrom(new EntryName(namespace, group, "")).entrySet().stream()
-.takeWhile(next -> next.getKey().namespace().equals(namespace) && (group.isEmpty() || next.getKey().group().equals(group)))
-.map(next -> next.getValue().toProto()).toList();
-if (schemas.stream().mapToLong(ConfigSchema::getSerializedSize).sum() > Limits.RESULT_BYTES) {
-throw new StoreException(ErrorCode.RESULT_TOO_LARGE, "schemas: more than " + Limits.RESULT_BYTES + " bytes (expected: fewer; list one group at a time)");
-}
-return ConfigListSchemasResponse.newBuilder().setHeader(context.headers().at(revision)).addAllSchemas(schemas).build();
-});
-}
+    private CompletableFuture<ConfigListSchemasResponse> listSchemas(Caller caller, ConfigListSchemasRequest request) {
+        String namespace = caller.namespace();
+        String group = ConfigRequests.groupFilter(request.getGroup());
+        Requests.read(request.getRead());
+        return context.records().fresh(request.getRead()).thenApply(revision -> {
+            List<ConfigSchema> schemas =
+                    context.view().schemasFrom(new EntryName(namespace, group, "")).entrySet().stream()
+                            .takeWhile(next -> next.getKey().namespace().equals(namespace)
+                                    && (group.isEmpty() || next.getKey().group().equals(group)))
+                            .map(next -> next.getValue().toProto())
+                            .toList();
+            if (schemas.stream().mapToLong(ConfigSchema::getSerializedSize).sum() > Limits.RESULT_BYTES) {
+                throw new StoreException(
+                        ErrorCode.RESULT_TOO_LARGE,
+                        "schemas: more than " + Limits.RESULT_BYTES
+                                + " bytes (expected: fewer; list one group at a time)");
+            }
+            return ConfigListSchemasResponse.newBuilder()
+                    .setHeader(context.headers().at(revision))
+                    .addAllSchemas(schemas)
+                    .build();
+        });
+    }
 
     private ServiceMethods subscriberAndKeyMethods() {
         return new ServiceMethods(ConfigGrpc.getServiceDescriptor(), Caller.STORE)

@@ -64,7 +64,7 @@ final class EntryBrowser {
             page.add(
                     state.name(),
                     state.record(),
-state.modRevision(),
+                    state.modRevision(),
                     () -> Objects.requireNonNull(state.exists() ? state.newest() : state.canary())
                             .entry());
         }
@@ -121,7 +121,7 @@ state.modRevision(),
                 ConfigSummary summary = ConfigSummary.newBuilder()
                         .setEntry(shown.get().toBuilder().clearContent().clearLabels())
                         .setGrayVersion(record.getGrayVersion())
-.setRevision(revision)
+                        .setRevision(revision)
                         .build();
                 bytes += summary.getSerializedSize();
                 response.addEntries(summary);

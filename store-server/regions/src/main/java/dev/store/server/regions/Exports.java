@@ -110,7 +110,7 @@ final class Exports {
         CompletableFuture<RegionExportResponse> respond(Caller caller, RegionExportRequest request) {
             Requests.between("known", request.getKnownCount(), 0, KNOWN_PER_REQUEST);
             Requests.between("releases", request.getReleasesCount(), 0, Limits.CONFIG_STAGED_RELEASES);
-CopiedData.Exporter data = exporter(caller, request);
+            CopiedData.Exporter data = exporter(caller, request);
             long deadline = System.nanoTime() + WAIT_NANOS;
             return context.fresh().thenCompose(revision -> {
                 requireSource(request, revision);
@@ -124,7 +124,8 @@ CopiedData.Exporter data = exporter(caller, request);
             RegionExportRequest wanted = request.toBuilder()
                     .clearKnown()
                     .clearMoreKnown()
-                    .clearSeenRevision().clearReleases()
+                    .clearSeenRevision()
+                    .clearReleases()
                     .build();
             if (exporter == null) {
                 RegionSelection selection = Selections.validated(request.getSelection());
@@ -203,7 +204,7 @@ CopiedData.Exporter data = exporter(caller, request);
                 }
             }
             data.noteReleases(request.getCopyRegion(), request.getReleasesMap());
-boolean ready = inRound || data.compare() || first;
+            boolean ready = inRound || data.compare() || first;
             first = false;
             inRound = data.fill(response);
             response.setMore(inRound);

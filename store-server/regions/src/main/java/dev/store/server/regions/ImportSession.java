@@ -1,6 +1,5 @@
 package dev.store.server.regions;
 
-import java.util.stream.Stream;
 import com.google.common.collect.Lists;
 import dev.store.api.client.Calls;
 import dev.store.api.client.ResumingStream;
@@ -125,7 +124,9 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
                 .setRegion(link.getRegion())
                 .setHistory(link.getHistory())
                 .setSelection(fence.selection())
-                .setSeenRevision(seenRevision).setCopyRegion(fence.ownRegion()).putAllReleases(Objects.requireNonNull(importer).takeReports())
+                .setSeenRevision(seenRevision)
+                .setCopyRegion(fence.ownRegion())
+                .putAllReleases(Objects.requireNonNull(importer).takeReports())
                 .addAllKnown(known.hasNext() ? known.next() : List.of());
         if (stream != null) {
             stream.send(request.setMoreKnown(known.hasNext()).build());
@@ -141,7 +142,7 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
             if (!response.getMore()) {
                 String problem = copy.finishRound();
                 // An operator's acceptance also covers what follows a trial that it has found.
-compared |= !copy.isTrying();
+                compared |= !copy.isTrying();
                 if (problem.isEmpty()) {
                     // The proof of a replaced session says nothing about the import as it is now.
                     fence.requireHeld();
@@ -164,7 +165,7 @@ compared |= !copy.isTrying();
                 stored.toBuilder().setStale(progress.isOverdue() || (stored.getStale() && ageMs.isEmpty()));
         long provenAtMs = System.currentTimeMillis() - ageMs.orElse(0);
         if (compared) {
-next.setAcceptedAt(fence.settings().value().getAcceptedAt());
+            next.setAcceptedAt(fence.settings().value().getAcceptedAt());
         }
         boolean due = complete && Math.abs(provenAtMs - stored.getProvenAtMs()) > CopyProgress.RECORD_EVERY.toMillis();
         if (due || !next.build().equals(stored)) {

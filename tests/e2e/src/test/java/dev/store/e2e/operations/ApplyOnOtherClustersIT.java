@@ -64,7 +64,8 @@ class ApplyOnOtherClustersIT {
             assertThat(command.succeed(apply)).contains("83 to create, 0 to update, 1 to delete, 0 unchanged");
             assertThat(command.succeed("config get a/app.yaml --resolve")).contains("x: 1");
 
-            // The few changes of a large source are one plan, in which a schema, its content and their user change together.
+            // The few changes of a large source are one plan, in which a schema, its content and their user change
+            // together.
             write(".schemas/sh.json", "{\"required\": [\"b\"]}");
             write("sh/db.yaml", "b: 2");
             write("a/app.yaml", "x: ${sh/db.yaml:b}");

@@ -88,7 +88,11 @@ class ConcurrentApplyIT {
     void aPromotionIsCheckedToo() {
         store.succeed("config apply " + directory + " --yes -n next-" + namespace);
 
-        expect(5, "config promote next-" + namespace + " " + namespace + " --yes", PLAN_SHOWN, "publish pay/same.yaml 'a: 9'");
+        expect(
+                5,
+                "config promote next-" + namespace + " " + namespace + " --yes",
+                PLAN_SHOWN,
+                "publish pay/same.yaml 'a: 9'");
     }
 
     @ParameterizedTest

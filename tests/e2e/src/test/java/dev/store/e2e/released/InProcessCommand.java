@@ -1,6 +1,5 @@
 package dev.store.e2e.released;
 
-import java.util.concurrent.atomic.AtomicBoolean;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.harness.Distribution;
@@ -20,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -59,7 +59,9 @@ public record InProcessCommand(Path inputs, Map<String, String> environment) {
                 }
             }
         });
-        assertThat(interrupted).as("%s has printed %s: %s", line, text, result.output()).isTrue();
+        assertThat(interrupted)
+                .as("%s has printed %s: %s", line, text, result.output())
+                .isTrue();
         return result;
     }
 
@@ -81,7 +83,8 @@ public record InProcessCommand(Path inputs, Map<String, String> environment) {
         }
     }
 
-    private StoreCommand.Result run(String[] arguments, InputStream input, ByteArrayOutputStream output) throws ReflectiveOperationException {
+    private StoreCommand.Result run(String[] arguments, InputStream input, ByteArrayOutputStream output)
+            throws ReflectiveOperationException {
         Class<?> terminal = LOADER.loadClass("dev.store.cli.print.Terminal");
         Class<?> context = LOADER.loadClass("dev.store.cli.command.Context");
         Object around = context.getConstructor(

@@ -9,7 +9,6 @@ import dev.store.api.v1.ConfigSubscription;
 import dev.store.raft.Caller;
 import dev.store.raft.access.AccessTable;
 import dev.store.server.configuration.content.secret.Secrets;
-import dev.store.server.configuration.model.ConfigPermissions;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;

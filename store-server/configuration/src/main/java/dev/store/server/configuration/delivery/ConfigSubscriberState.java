@@ -1,8 +1,5 @@
 package dev.store.server.configuration.delivery;
 
-import dev.store.server.configuration.model.ConfigPermissions;
-import dev.store.raft.access.RequiredPermission;
-import java.util.concurrent.ThreadLocalRandom;
 import dev.store.api.Limits;
 import dev.store.api.configuration.Receipts;
 import dev.store.api.v1.ConfigAck;
@@ -12,7 +9,9 @@ import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.raft.Caller;
 import dev.store.raft.access.AccessTable;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.server.configuration.model.CanaryCandidate;
+import dev.store.server.configuration.model.ConfigPermissions;
 import dev.store.server.configuration.model.ConfigView;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
@@ -30,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -55,7 +55,7 @@ final class ConfigSubscriberState {
     private final String namespace;
     private final String principal;
     private final Predicate<RequiredPermission> allows;
-private final long streamId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    private final long streamId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
     private final ConfigInstance description;
     private final CanaryCandidate instance;
     private final Set<EntryName> entries = new HashSet<>(2);
@@ -99,7 +99,8 @@ private final long streamId = ThreadLocalRandom.current().nextLong(1, Long.MAX_V
     ConfigSubscriberState(
             Caller caller,
             ConfigSubscription subscription,
-            Predicate<RequiredPermission> allows, Runnable onWork,
+            Predicate<RequiredPermission> allows,
+            Runnable onWork,
             Runnable onStop) {
         this.allows = allows;
         this.principal = caller.principal();
@@ -141,10 +142,10 @@ private final long streamId = ThreadLocalRandom.current().nextLong(1, Long.MAX_V
     }
 
     boolean allows(RequiredPermission permission) {
-return allows.test(permission);
-}
+        return allows.test(permission);
+    }
 
-CanaryCandidate instance() {
+    CanaryCandidate instance() {
         return instance;
     }
 
@@ -389,7 +390,8 @@ CanaryCandidate instance() {
                 .min(Comparator.comparing(
                                 (ConfigReceipt.Builder way) -> way.getFailure().isEmpty())
                         .thenComparing(way -> way.getRunningVersion() == target))
-                .map(worst -> worst.setInstance(description).setStreamId(streamId).setMeantVersion(target));
+                .map(worst ->
+                        worst.setInstance(description).setStreamId(streamId).setMeantVersion(target));
     }
 
     /**

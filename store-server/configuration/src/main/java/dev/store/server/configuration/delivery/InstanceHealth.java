@@ -1,28 +1,35 @@
 package dev.store.server.configuration.delivery;
 
+import dev.store.api.plan.HealthGate;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.ConfigHealth;
-import dev.store.api.plan.HealthGate;
-import dev.store.server.discovery.request.InstanceKey;
-import java.util.List;
-import dev.store.server.discovery.view.LiveInstance;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.server.discovery.request.InstanceKey;
+import dev.store.server.discovery.view.LiveInstance;
 import dev.store.server.discovery.view.ServiceView;
+import java.util.List;
+
 /** Looks up the health of a subscriber in the service registry, where its id is SERVICE/NODE/ID. */
 public record InstanceHealth(ServiceView services) {
     /** A subscriber chooses its own id, so it gets the health only of a service that it could also look at, or register in. */
     ConfigHealth of(ConfigSubscriberState subscriber) {
         String id = subscriber.instance().id();
         String service = HealthGate.service(id);
-        if (service.isEmpty() || !subscriber.allows(new RequiredPermission(List.of(AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_WRITE),
-                AccessKind.ACCESS_KIND_SERVICES, subscriber.namespace(), NameRange.of(service)))) {
+        if (service.isEmpty()
+                || !subscriber.allows(new RequiredPermission(
+                        List.of(AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_WRITE),
+                        AccessKind.ACCESS_KIND_SERVICES,
+                        subscriber.namespace(),
+                        NameRange.of(service)))) {
             return ConfigHealth.CONFIG_HEALTH_UNSPECIFIED;
         }
         // The node and the id can contain slashes themselves.
         for (int slash = id.indexOf('/', service.length() + 1); slash >= 0; slash = id.indexOf('/', slash + 1)) {
-            LiveInstance found = services.find(subscriber.namespace(), new InstanceKey(service, id.substring(service.length() + 1, slash), id.substring(slash + 1)));
+            LiveInstance found = services.find(
+                    subscriber.namespace(),
+                    new InstanceKey(service, id.substring(service.length() + 1, slash), id.substring(slash + 1)));
             if (found != null) {
                 return found.critical() ? ConfigHealth.CONFIG_HEALTH_CRITICAL : ConfigHealth.CONFIG_HEALTH_HEALTHY;
             }

@@ -1,26 +1,21 @@
 package dev.store.server.configuration.delivery;
 
-import dev.store.server.configuration.model.LocalRead;
-import dev.store.server.peer.v1.LocalReleaseRequest;
-import dev.store.server.peer.v1.LocalReleaseResponse;
-import dev.store.server.peer.v1.ReleaseSubscriber;
-import dev.store.raft.ReplicaInfo;
-import dev.store.server.configuration.model.StagedRelease;
-import java.util.stream.Stream;
 import dev.store.api.v1.ConfigAcknowledgeRequest;
 import dev.store.api.v1.ConfigAcknowledgeResponse;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigReceiptsRequest;
 import dev.store.api.v1.ConfigReceiptsResponse;
-import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
+import dev.store.raft.ReplicaInfo;
 import dev.store.raft.ReplicaInfo.MemberAddress;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.ConfigView;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
+import dev.store.server.configuration.model.LocalRead;
+import dev.store.server.configuration.model.StagedRelease;
 import dev.store.server.kernel.grpc.ResponseHeaders;
 import dev.store.server.kernel.grpc.UnaryResponses;
 import dev.store.server.kernel.peer.ClusterSurvey;
@@ -30,6 +25,9 @@ import dev.store.server.peer.v1.LocalAcknowledgeRequest;
 import dev.store.server.peer.v1.LocalAcknowledgeResponse;
 import dev.store.server.peer.v1.LocalReceiptsRequest;
 import dev.store.server.peer.v1.LocalReceiptsResponse;
+import dev.store.server.peer.v1.LocalReleaseRequest;
+import dev.store.server.peer.v1.LocalReleaseResponse;
+import dev.store.server.peer.v1.ReleaseSubscriber;
 import io.grpc.Channel;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
@@ -39,6 +37,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Collects the rollout status of an entry from all members in parallel: which subscriber runs which version. */
 public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplBase {
@@ -46,7 +45,7 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
     private final Records records;
     private final ConfigView view;
     private final Subscriptions subscriptions;
-private final InstanceHealth health;
+    private final InstanceHealth health;
     private final Function<String, Channel> others;
     private final Duration timeout;
 
@@ -60,13 +59,15 @@ private final InstanceHealth health;
             Replica replica,
             Records records,
             ConfigView view,
-            Subscriptions subscriptions, InstanceHealth health, Function<String, Channel> others,
+            Subscriptions subscriptions,
+            InstanceHealth health,
+            Function<String, Channel> others,
             Duration timeout) {
         this.replica = replica;
         this.records = records;
         this.view = view;
         this.subscriptions = subscriptions;
-this.health = health;
+        this.health = health;
         this.others = others;
         this.timeout = timeout;
     }
@@ -82,8 +83,8 @@ this.health = health;
 
     private LocalReceiptsResponse local(EntryName name) {
         return LocalReceiptsResponse.newBuilder()
-                .addAllReceipts(
-                        subscriptions.rolloutStatus(name, view, health, replica.info().name()))
+                .addAllReceipts(subscriptions.rolloutStatus(
+                        name, view, health, replica.info().name()))
                 .build();
     }
 
@@ -134,13 +135,29 @@ this.health = health;
     public record ReleaseStatus(List<ReleaseSubscriber> subscribers, List<String> silentMembers) {}
 
     public CompletableFuture<ReleaseStatus> of(StagedRelease.Id release) {
-        return records.fresh(ReadOptions.getDefaultInstance()).thenCompose(revision -> {
-            LocalReleaseRequest request = LocalReleaseRequest.newBuilder().setNamespace(release.namespace()).setRelease(release.number()).setAtLeastRevision(revision).build();
-            ReplicaInfo info = replica.info();
-            return ClusterSurvey.all(info, member -> member.name().equals(info.name()) ? local(request) : ClusterSurvey.adapt(peer(member).localRelease(request)));
-        }).thenApply(results -> new ReleaseStatus(
-                results.stream().flatMap(result -> Stream.ofNullable(result.response())).flatMap(response -> response.getSubscribersList().stream()).toList(),
-                results.stream().filter(result -> result.response() == null).map(result -> result.member().name()).toList()));
+        return records.fresh(ReadOptions.getDefaultInstance())
+                .thenCompose(revision -> {
+                    LocalReleaseRequest request = LocalReleaseRequest.newBuilder()
+                            .setNamespace(release.namespace())
+                            .setRelease(release.number())
+                            .setAtLeastRevision(revision)
+                            .build();
+                    ReplicaInfo info = replica.info();
+                    return ClusterSurvey.all(
+                            info,
+                            member -> member.name().equals(info.name())
+                                    ? local(request)
+                                    : ClusterSurvey.adapt(peer(member).localRelease(request)));
+                })
+                .thenApply(results -> new ReleaseStatus(
+                        results.stream()
+                                .flatMap(result -> Stream.ofNullable(result.response()))
+                                .flatMap(response -> response.getSubscribersList().stream())
+                                .toList(),
+                        results.stream()
+                                .filter(result -> result.response() == null)
+                                .map(result -> result.member().name())
+                                .toList()));
     }
 
     @Override
@@ -150,8 +167,12 @@ this.health = health;
 
     private CompletableFuture<LocalReleaseResponse> local(LocalReleaseRequest request) {
         StagedRelease.Id release = new StagedRelease.Id(request.getNamespace(), request.getRelease());
-        return records.fresh(LocalRead.at(request.getAtLeastRevision())).thenCompose(revision -> records.reads().pool().submit(
-                () -> LocalReleaseResponse.newBuilder().addAllSubscribers(subscriptions.subscribersOf(view.entriesOf(release), view, health)).build()));
+        return records.fresh(LocalRead.at(request.getAtLeastRevision()))
+                .thenCompose(revision -> records.reads()
+                        .pool()
+                        .submit(() -> LocalReleaseResponse.newBuilder()
+                                .addAllSubscribers(subscriptions.subscribersOf(view.entriesOf(release), view, health))
+                                .build()));
     }
 
     /** Passes an acknowledgement to all members, because a load balancer may have sent the stream to another one. */

@@ -1,32 +1,32 @@
 package dev.store.server.configuration.delivery;
 
-import java.util.BitSet;
 import com.google.protobuf.ByteString;
-import java.util.concurrent.CopyOnWriteArrayList;
-import dev.store.api.plan.HealthGate;
-import java.util.Objects;
-import dev.store.server.peer.v1.ReleaseSubscriber;
-import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.api.configuration.Receipts;
+import dev.store.api.plan.HealthGate;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigAcknowledgeRequest;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.raft.access.AccessTable;
+import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.configuration.model.ConfigView;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
 import dev.store.server.kernel.metrics.MetricsCollector;
 import dev.store.server.kernel.records.SubscriberIndex;
+import dev.store.server.peer.v1.ReleaseSubscriber;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BinaryOperator;
 
 /**
@@ -79,8 +79,8 @@ public final class Subscriptions implements ConfigView.Listener {
     void rejected(ConfigSubscriberState subscriber, Map<EntryName, Long> versions, String failure) {
         ConfigInstance instance = subscriber.description();
         String who = instance.getId().isEmpty() ? instance.getAddress() : instance.getId();
-        versions.forEach((name, version) ->
-                rejections.forEach(listener -> listener.rejected(name, version, subscriber.instance(), subscriber.principal(), who, failure)));
+        versions.forEach((name, version) -> rejections.forEach(listener ->
+                listener.rejected(name, version, subscriber.instance(), subscriber.principal(), who, failure)));
     }
 
     /** Starts or stops to queue the changes of a used entry for a subscriber. */
@@ -170,7 +170,9 @@ public final class Subscriptions implements ConfigView.Listener {
                     ? null
                     : subscriber
                             .rolloutStatus(name, view)
-                            .map(row -> row.setMember(member).setHealth(health.of(subscriber)).build())
+                            .map(row -> row.setMember(member)
+                                    .setHealth(health.of(subscriber))
+                                    .build())
                             .orElse(null);
             if (status != null && (using.contains(subscriber) || !indexed.contains(subscriber))) {
                 ofUsers.merge(
@@ -192,17 +194,25 @@ public final class Subscriptions implements ConfigView.Listener {
             for (ConfigSubscriberState subscriber : subscribers(name)) {
                 // The subscription of a group leaves out the secrets that its caller may not reveal.
                 boolean hidden = entries.get(i).record().getSecret() && !subscriber.allows(Secrets.permission(name));
-                ConfigReceipt.Builder status = hidden || subscriber.instance().id().isEmpty() ? null : subscriber.rolloutStatus(name, view).orElse(null);
+                ConfigReceipt.Builder status =
+                        hidden || subscriber.instance().id().isEmpty()
+                                ? null
+                                : subscriber.rolloutStatus(name, view).orElse(null);
                 if (status != null) {
-                    worst.merge(subscriber, status.build(), (before, next) -> HealthGate.isRunning(before) ? next : before);
+                    worst.merge(
+                            subscriber, status.build(), (before, next) -> HealthGate.isRunning(before) ? next : before);
                     received.computeIfAbsent(subscriber, _ -> new BitSet()).set(i);
                 }
             }
         }
         List<ReleaseSubscriber> found = new ArrayList<>();
         worst.forEach((subscriber, status) -> found.add(ReleaseSubscriber.newBuilder()
-                .setStatus(status.toBuilder().setInstance(ConfigInstance.newBuilder().setId(subscriber.instance().id())).setHealth(health.of(subscriber)))
-                .setEntries(ByteString.copyFrom(Objects.requireNonNull(received.get(subscriber)).toByteArray()))
+                .setStatus(status.toBuilder()
+                        .setInstance(ConfigInstance.newBuilder()
+                                .setId(subscriber.instance().id()))
+                        .setHealth(health.of(subscriber)))
+                .setEntries(ByteString.copyFrom(
+                        Objects.requireNonNull(received.get(subscriber)).toByteArray()))
                 .build()));
         return found;
     }

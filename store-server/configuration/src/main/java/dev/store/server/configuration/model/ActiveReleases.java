@@ -1,13 +1,14 @@
 package dev.store.server.configuration.model;
 
 import com.google.protobuf.ByteString;
-import java.util.concurrent.ConcurrentHashMap;
 import dev.store.raft.keyspace.KeyRecord;
+import dev.store.raft.keyspace.RecordKey;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import dev.store.raft.keyspace.RecordKey;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
 /** The unfinished staged releases of all namespaces, with their compiled rules. The feed thread writes it, and any thread may read it. */
 public final class ActiveReleases {
     private record Active(StagedRelease release, CanaryRule rule) {}
@@ -22,7 +23,9 @@ public final class ActiveReleases {
 
     /** Those of one namespace. */
     public List<StagedRelease> in(String namespace) {
-        return all().stream().filter(release -> release.namespace().equals(namespace)).toList();
+        return all().stream()
+                .filter(release -> release.namespace().equals(namespace))
+                .toList();
     }
 
     /** Returns null if the release has finished, or does not exist. */
@@ -39,7 +42,8 @@ public final class ActiveReleases {
             return Optional.ofNullable(active.remove(id)).map(_ -> id);
         }
         Active before = active.get(id);
-        boolean same = before != null && before.release.value().getState() == next.value().getState()
+        boolean same = before != null
+                && before.release.value().getState() == next.value().getState()
                 && before.release.value().getStage() == next.value().getStage();
         active.put(id, new Active(next, before != null && same ? before.rule : next.rule()));
         return same ? Optional.empty() : Optional.of(id);

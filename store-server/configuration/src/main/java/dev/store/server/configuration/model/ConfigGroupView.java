@@ -1,9 +1,9 @@
 package dev.store.server.configuration.model;
 
-import dev.store.api.v1.ConfigCause;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.Put;
 import dev.store.raft.keyspace.KeyRecord;
@@ -210,9 +210,10 @@ public abstract class ConfigGroupView<V, N> implements RecordView {
                 long number = RecordKey.number(key);
                 if (number == stableNumber || number == canaryNumber) {
                     ConfigVersionRecord stored = decode(ConfigVersionRecord.parser(), row);
-                    // The canary version of a staged release can be a deletion. Proxies get such a release when it is promoted.
-boolean deletion = stored.getCause() == ConfigCause.CONFIG_CAUSE_DELETE;
-versions.put(number, deletion ? null : parse(entry, number, row.modRevision(), stored));
+                    // The canary version of a staged release can be a deletion. Proxies get such a release when it is
+                    // promoted.
+                    boolean deletion = stored.getCause() == ConfigCause.CONFIG_CAUSE_DELETE;
+                    versions.put(number, deletion ? null : parse(entry, number, row.modRevision(), stored));
                 }
             }
         }

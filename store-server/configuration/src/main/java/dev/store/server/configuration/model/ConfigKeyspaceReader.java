@@ -1,15 +1,11 @@
 package dev.store.server.configuration.model;
 
-import dev.store.server.kernel.records.ConfigHeads;
-import dev.store.api.v1.ConfigReleaseChange;
-import dev.store.raft.v1.ConfigReleaseStepRecord;
-import java.util.HashMap;
-import java.util.stream.IntStream;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigReleaseChange;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
@@ -19,14 +15,18 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
+import dev.store.raft.v1.ConfigReleaseStepRecord;
 import dev.store.raft.v1.ConfigVersionRecord;
+import dev.store.server.kernel.records.ConfigHeads;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads configuration from one keyspace view: old versions, and content that the in-memory view does not hold. */
@@ -85,30 +85,51 @@ public final class ConfigKeyspaceReader {
     /** The state of an entry, without a compiled canary rule. */
     public EntryState state(StoredHead head) {
         EntryName name = head.name();
-        KeyRecord canary = head.record().getGrayVersion() == 0 ? null : row(name, name.key(RecordKind.CONFIG_GRAY)).orElseThrow();
-        return new EntryState(name, head.record(), head.revision(),
-                loaded(name, head.record().getNewestVersion()), loaded(name, head.record().getGrayVersion()),
-                canary == null ? null : parseGray(name, canary), canary == null ? 0 : canary.modRevision(), null, head.revision());
+        KeyRecord canary = head.record().getGrayVersion() == 0
+                ? null
+                : row(name, name.key(RecordKind.CONFIG_GRAY)).orElseThrow();
+        return new EntryState(
+                name,
+                head.record(),
+                head.revision(),
+                loaded(name, head.record().getNewestVersion()),
+                loaded(name, head.record().getGrayVersion()),
+                canary == null ? null : parseGray(name, canary),
+                canary == null ? 0 : canary.modRevision(),
+                null,
+                head.revision());
     }
 
     private @Nullable EntryVersion loaded(EntryName name, long number) {
-        return number == 0 ? null : findVersion(name, number).map(version -> new EntryVersion(version, true)).orElse(null);
+        return number == 0
+                ? null
+                : findVersion(name, number)
+                        .map(version -> new EntryVersion(version, true))
+                        .orElse(null);
     }
 
     public Optional<StagedRelease> release(String namespace, long id) {
-        return view.get(Scope.records(namespace).key(StagedRelease.key(id)), revision).map(row -> StagedRelease.of(namespace, row));
+        return view.get(Scope.records(namespace).key(StagedRelease.key(id)), revision)
+                .map(row -> StagedRelease.of(namespace, row));
     }
 
     /** The changes of one step of a release; empty if that step has not been applied. */
     public List<ConfigReleaseChange> changes(StagedRelease release, int step) {
-        return view.get(Scope.records(release.namespace()).key(StagedRelease.stepKey(release.value().getId(), step)), revision)
-                .map(row -> ConfigHeads.parse(ConfigReleaseStepRecord.parser(), row.value()).getChangesList())
+        return view.get(
+                        Scope.records(release.namespace())
+                                .key(StagedRelease.stepKey(release.value().getId(), step)),
+                        revision)
+                .map(row -> ConfigHeads.parse(ConfigReleaseStepRecord.parser(), row.value())
+                        .getChangesList())
                 .orElse(List.of());
     }
 
     /** The changes of all applied steps of a release. */
     public List<ConfigReleaseChange> changes(StagedRelease release) {
-        return IntStream.range(0, release.value().getAppliedSteps()).boxed().flatMap(step -> changes(release, step).stream()).toList();
+        return IntStream.range(0, release.value().getAppliedSteps())
+                .boxed()
+                .flatMap(step -> changes(release, step).stream())
+                .toList();
     }
 
     /** The oldest retained version. The head record has only a lower bound, because the retention job does not rewrite it. */
@@ -163,8 +184,11 @@ public final class ConfigKeyspaceReader {
                 ConfigGrayRecord gray = parseGray(name, row.get());
                 CanaryRule rule = gray.getRelease() == 0
                         ? name.canaryRule(gray.getRule())
-                        : releaseRules.computeIfAbsent(new StagedRelease.Id(name.namespace(), gray.getRelease()),
-                                id -> release(id.namespace(), id.number()).map(StagedRelease::rule).orElse(CanaryRule.NO_INSTANCE));
+                        : releaseRules.computeIfAbsent(
+                                new StagedRelease.Id(name.namespace(), gray.getRelease()),
+                                id -> release(id.namespace(), id.number())
+                                        .map(StagedRelease::rule)
+                                        .orElse(CanaryRule.NO_INSTANCE));
                 if (rule.selects(instance)) {
                     return gray.getDeletion() ? 0 : gray.getVersion();
                 }

@@ -1,13 +1,11 @@
 package dev.store.server.configuration.model;
 
-import dev.store.api.v1.ConfigDecideReleaseRequest;
-import dev.store.api.v1.ConfigRestoration;
 import com.google.common.collect.Streams;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.ConfigApplyRequest;
-import dev.store.api.v1.ConfigBrowseRequest;
+import dev.store.api.v1.ConfigDecideReleaseRequest;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
 import dev.store.api.v1.ConfigDeletion;
@@ -15,9 +13,9 @@ import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigListRequest;
-import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPurgeRequest;
+import dev.store.api.v1.ConfigRestoration;
 import dev.store.api.v1.ConfigRollbackRequest;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigSearchRequest;
@@ -71,8 +69,6 @@ public final class ConfigPermissions {
                 permissions.require(RequiredPermission.read(KIND, caller.namespace(), entry));
             });
 
-    
-
     public static final MethodPermission<ConfigDeleteRequest> DELETE = MethodPermission.writeEach(
             KIND,
             request -> request.getDeletionsList().stream()
@@ -80,8 +76,10 @@ public final class ConfigPermissions {
                     .toList());
 
     /** The stored release names the entries, so the service checks the permissions on them. */
-    public static final MethodPermission<ConfigDecideReleaseRequest> DECIDE_RELEASE = MethodPermission.<ConfigDecideReleaseRequest>writes(
-            (permissions, caller, request) -> permissions.requireSome(KIND, caller.namespace())).asAdminAction();
+    public static final MethodPermission<ConfigDecideReleaseRequest> DECIDE_RELEASE =
+            MethodPermission.<ConfigDecideReleaseRequest>writes(
+                            (permissions, caller, request) -> permissions.requireSome(KIND, caller.namespace()))
+                    .asAdminAction();
 
     /** A release can change schemas, so it is audited even where other writes are not. */
     public static final MethodPermission<ConfigApplyRequest> APPLY = MethodPermission.<ConfigApplyRequest>writes(
@@ -135,13 +133,16 @@ public final class ConfigPermissions {
 
     /** For a call that finds its entries itself, and then checks the permissions on them or leaves some out. */
     public static <Q> MethodPermission<Q> readsSome() {
-        return MethodPermission.reads((permissions, caller, request) -> permissions.requireSome(KIND, caller.namespace()));
+        return MethodPermission.reads(
+                (permissions, caller, request) -> permissions.requireSome(KIND, caller.namespace()));
     }
 
     /** The permissions that the changes of a release need. */
     public static Stream<RequiredPermission> ofChanges(String namespace, ConfigApplyRequest release) {
-        Stream<ConfigKey> entries = Streams.concat(release.getDraftsList().stream().map(ConfigDraft::getKey),
-release.getRestorationsList().stream().map(ConfigRestoration::getKey), release.getDeletionsList().stream().map(ConfigDeletion::getKey));
+        Stream<ConfigKey> entries = Streams.concat(
+                release.getDraftsList().stream().map(ConfigDraft::getKey),
+                release.getRestorationsList().stream().map(ConfigRestoration::getKey),
+                release.getDeletionsList().stream().map(ConfigDeletion::getKey));
         return Stream.concat(
                 entries.map(key -> RequiredPermission.write(KIND, namespace, entry(key))),
                 release.getSchemasList().stream()

@@ -44,7 +44,9 @@ public final class ConfigView implements RecordView {
             RecordKind.CONFIG,
             RecordKind.CONFIG_VERSION,
             RecordKind.CONFIG_GRAY,
-            RecordKind.CONFIG_SCHEMA, RecordKind.CONFIG_POLICY, RecordKind.CONFIG_RELEASE);
+            RecordKind.CONFIG_SCHEMA,
+            RecordKind.CONFIG_POLICY,
+            RecordKind.CONFIG_RELEASE);
 
     /** Receives changes on the feed thread, while the view is locked. */
     public interface Listener {
@@ -62,6 +64,7 @@ public final class ConfigView implements RecordView {
         final NavigableMap<EntryName, ConfigPolicyRecord> policies = new ConcurrentSkipListMap<>();
         /** The entries with an active canary release. */
         final Set<EntryName> canaries = new ConcurrentSkipListSet<>();
+
         final ActiveReleases releases = new ActiveReleases();
 
         /** The bytes of cached content. */
@@ -106,7 +109,10 @@ public final class ConfigView implements RecordView {
 
     /** The entries whose canary version belongs to a staged release, in order. */
     public List<EntryState> entriesOf(StagedRelease.Id release) {
-        return canaries().filter(state -> state.release() == release.number() && state.name().namespace().equals(release.namespace())).toList();
+        return canaries()
+                .filter(state -> state.release() == release.number()
+                        && state.name().namespace().equals(release.namespace()))
+                .toList();
     }
 
     /** The entries after a name, in order, including those of later namespaces. */
@@ -229,7 +235,7 @@ public final class ConfigView implements RecordView {
             case CONFIG_VERSION -> loadVersion(EntryName.of(namespace, key), RecordKey.number(key), present);
             case CONFIG_SCHEMA -> putSchema(loading, EntryName.of(namespace, key), present);
             case CONFIG_POLICY -> putPolicy(loading, EntryName.of(namespace, key), present);
-case CONFIG_RELEASE -> loading.releases.update(namespace, key, present);
+            case CONFIG_RELEASE -> loading.releases.update(namespace, key, present);
             default -> {
                 // The record belongs to another module.
             }
@@ -287,7 +293,8 @@ case CONFIG_RELEASE -> loading.releases.update(namespace, key, present);
 
     @Override
     public synchronized void loaded(long at) {
-        loading.canaries.forEach(name -> loading.entries.computeIfPresent(name, (_, state) -> loading.releases.withRule(state)));
+        loading.canaries.forEach(
+                name -> loading.entries.computeIfPresent(name, (_, state) -> loading.releases.withRule(state)));
         current = loading;
         loading = new State();
         revision = at;
@@ -305,7 +312,8 @@ case CONFIG_RELEASE -> loading.releases.update(namespace, key, present);
         Map<EntryName, RecordChange> grays = new HashMap<>();
         for (RecordChange change : changes) {
             if (change.kind() == RecordKind.CONFIG_RELEASE) {
-                current.releases.update(change.namespace(), change.key(), change.current())
+                current.releases
+                        .update(change.namespace(), change.key(), change.current())
                         .ifPresent(moved -> entriesOf(moved).forEach(state -> touched.add(state.name())));
                 continue;
             }
@@ -345,7 +353,8 @@ case CONFIG_RELEASE -> loading.releases.update(namespace, key, present);
         }
         List<EntryState> states = new ArrayList<>(touched.size());
         for (EntryName name : touched) {
-            EntryState after = current.releases.withRule(changed(at, name, entries.get(name), grays.get(name), versions));
+            EntryState after =
+                    current.releases.withRule(changed(at, name, entries.get(name), grays.get(name), versions));
             EntryState before = after.isLive() ? current.entries.put(name, after) : current.entries.remove(name);
             if (after.canaryRecord() == null) {
                 current.canaries.remove(name);

@@ -42,7 +42,8 @@ public record EntryState(
     }
 
     EntryState withRule(CanaryRule next) {
-        return new EntryState(name, record, modRevision, newest, canary, canaryRecord, canaryModRevision, next, revision);
+        return new EntryState(
+                name, record, modRevision, newest, canary, canaryRecord, canaryModRevision, next, revision);
     }
 
     /** The newest version, from which a draft may inherit metadata; null if the entry does not exist. */
@@ -70,7 +71,8 @@ public record EntryState(
                 .setKey(name.toKey())
                 .setVersion(canaryRecord.getVersion())
                 .setNewestVersion(newestNumber())
-                .setRule(canaryRecord.getRule()).setRelease(canaryRecord.getRelease())
+                .setRule(canaryRecord.getRule())
+                .setRelease(canaryRecord.getRelease())
                 .setAutoAbort(canaryRecord.getAutoAbort())
                 .addAllRejectedBy(canaryRecord.getRejectedByList())
                 .addAllRejectionsFrom(canaryRecord.getRejectionsFromList())

@@ -50,8 +50,6 @@ public record EntryVersion(ConfigEntry entry, boolean cached) {
                 false);
     }
 
-    
-
     public static EntryVersion read(EntryName name, long number, KeyRecord row) {
         ConfigVersionRecord record;
         try {

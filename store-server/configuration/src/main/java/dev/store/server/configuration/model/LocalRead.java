@@ -2,6 +2,7 @@ package dev.store.server.configuration.model;
 
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
+
 /** The options of a read from this member's own state. */
 public final class LocalRead {
     /** Reads whatever the member has. */
@@ -11,6 +12,9 @@ public final class LocalRead {
 
     /** Waits until the member has applied a revision. */
     public static ReadOptions at(long revision) {
-        return ReadOptions.newBuilder().setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE).setAtLeastRevision(revision).build();
+        return ReadOptions.newBuilder()
+                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+                .setAtLeastRevision(revision)
+                .build();
     }
 }

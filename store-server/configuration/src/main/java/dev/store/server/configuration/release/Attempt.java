@@ -1,22 +1,23 @@
 package dev.store.server.configuration.release;
 
-import dev.store.server.configuration.content.schema.AttachedSchema;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.raft.Caller;
-import dev.store.server.configuration.model.ConfigKeyspaceReader;
+import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.configuration.content.schema.AttachedSchema;
+import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
-import dev.store.api.error.ErrorCode;
-import java.util.HashMap;
-import dev.store.raft.keyspace.KeyspaceView;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import dev.store.server.kernel.records.RecordCommand;
-import java.util.Set;
-import dev.store.api.error.StoreException;
 import dev.store.server.configuration.model.StoredHead;
-import java.util.TreeSet;
+import dev.store.server.kernel.records.RecordCommand;
 import dev.store.server.kernel.records.VersionFloors;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
 /**
  * What the checks of one attempt of a change set share: the state that they read, the conditions under which their verdict holds, and
  * their findings. One thread uses it, while the view is open.
@@ -45,7 +46,13 @@ final class Attempt {
     private @Nullable VersionFloors floors;
 
     /** @param approval whether the caller approves another principal's request */
-    Attempt(ConfigContext context, Caller caller, ChangeSet changes, KeyspaceView view, long revision, boolean approval) {
+    Attempt(
+            ConfigContext context,
+            Caller caller,
+            ChangeSet changes,
+            KeyspaceView view,
+            long revision,
+            boolean approval) {
         this.context = context;
         this.caller = caller;
         this.changes = changes;
@@ -73,7 +80,10 @@ final class Attempt {
             }
             StoredHead.requireMissing(command, name);
             long floor = floors.floor(name.toString());
-            ConfigRecord numbers = ConfigRecord.newBuilder().setLastVersion(floor).setFirstKept(floor + 1).build();
+            ConfigRecord numbers = ConfigRecord.newBuilder()
+                    .setLastVersion(floor)
+                    .setFirstKept(floor + 1)
+                    .build();
             return new EntryState(name, numbers, 0, null, null, null, 0, null, 0);
         }
         head.requireUnchanged(command);
@@ -94,9 +104,18 @@ final class Attempt {
     /** Fails unless a number is the expected one, if any is. */
     static void expect(String what, EntryName name, long actual, @Nullable Long expected, String ifZero) {
         if (expected != null && expected != actual) {
-            throw new StoreException(ErrorCode.VERSION_CONFLICT,
-                    what + " of " + name + ": " + actual + (actual == 0 ? ifZero : "") + " (expected: " + expected + ")",
-                    Map.of("entry", name.toString(), "expected", String.valueOf(expected), "actual", String.valueOf(actual)), null);
+            throw new StoreException(
+                    ErrorCode.VERSION_CONFLICT,
+                    what + " of " + name + ": " + actual + (actual == 0 ? ifZero : "") + " (expected: " + expected
+                            + ")",
+                    Map.of(
+                            "entry",
+                            name.toString(),
+                            "expected",
+                            String.valueOf(expected),
+                            "actual",
+                            String.valueOf(actual)),
+                    null);
         }
     }
 }

@@ -5,8 +5,6 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessMode;
-import dev.store.api.v1.ConfigEndGrayRequest;
-import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGray;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.OperationId;
@@ -61,7 +59,7 @@ public final class AutoAbort {
     private record Release(EntryName name, long version) {}
 
     private final ConfigContext context;
-    
+
     private volatile boolean stopped;
 
     /** Guarded by this. Each job has exactly one step in flight or scheduled. */
@@ -69,7 +67,6 @@ public final class AutoAbort {
 
     public AutoAbort(ConfigContext context) {
         this.context = context;
-        
     }
 
     /**
@@ -85,7 +82,8 @@ public final class AutoAbort {
         EntryVersion selected = state == null ? null : state.versionFor(instance);
         if (state == null
                 || selected == null
-                || state.release() != 0 || selected.number() != version
+                || state.release() != 0
+                || selected.number() != version
                 || record(state).getRejectedByList().contains(who)) {
             return;
         }
@@ -292,8 +290,12 @@ public final class AutoAbort {
 
         private CompletableFuture<Boolean> abort(ConfigGray canary) {
             Caller once = caller.with(operation);
-            ChangeSet abort = ChangeSet.agreed(List.of(new Edit.EndCanary(release.name, false, release.version)), "", ConfigRequests.sanitize(reason(canary)));
-return context.txnRunner().run(once, new ChangeSetWrite(context, once, abort, Clearance.NONE))
+            ChangeSet abort = ChangeSet.agreed(
+                    List.of(new Edit.EndCanary(release.name, false, release.version)),
+                    "",
+                    ConfigRequests.sanitize(reason(canary)));
+            return context.txnRunner()
+                    .run(once, new ChangeSetWrite(context, once, abort, Clearance.NONE))
                     .thenApply(response -> {
                         LOG.info(
                                 "Aborted the canary release of {} version {} in namespace {}, because subscribers rejected it",
@@ -314,7 +316,8 @@ return context.txnRunner().run(once, new ChangeSetWrite(context, once, abort, Cl
         private String reason(ConfigGray canary) {
             String count = canary.getRejectedByCount() == 1 ? "" : canary.getRejectedByCount() + " instances, such as ";
             EntryState state = active(release);
-            return "rejected by " + count + (state == null || mayHoldSecret(state) ? canary.getRejectedBy(0) + WITHHELD : firstFailure);
+            return "rejected by " + count
+                    + (state == null || mayHoldSecret(state) ? canary.getRejectedBy(0) + WITHHELD : firstFailure);
         }
 
         private void finish() {
@@ -327,6 +330,11 @@ return context.txnRunner().run(once, new ChangeSetWrite(context, once, abort, Cl
     /** An error message often quotes a value, and a placeholder can bring in the value of a secret entry. */
     public static boolean mayHoldSecret(EntryState state) {
         EntryVersion canary = state.canary();
-        return canary == null || !canary.cached() || canary.entry().getSecret() || PLACEHOLDER.matcher(canary.entry().getContent().toStringUtf8()).find();
+        return canary == null
+                || !canary.cached()
+                || canary.entry().getSecret()
+                || PLACEHOLDER
+                        .matcher(canary.entry().getContent().toStringUtf8())
+                        .find();
     }
 }

@@ -1,20 +1,21 @@
 package dev.store.server.configuration.release;
 
+import com.google.common.collect.Sets;
+import com.google.protobuf.Message;
+import dev.store.api.configuration.Harm;
 import dev.store.api.v1.ConfigDecideReleaseRequest;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigReleaseStep;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
-import dev.store.api.configuration.Harm;
+import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Map;
-import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-import org.jspecify.annotations.Nullable;
 import java.util.Set;
-import com.google.common.collect.Sets;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * One write of configuration, whichever call, approval, link or job makes it. {@link Evaluation} validates it and derives its
  * {@linkplain Effect effects}, {@link ChangeSetWrite} checks their approval, and only then does {@link Transaction} turn them into records.
@@ -59,7 +60,8 @@ public record ChangeSet(
     /** The end of a release, which the server makes by itself. */
     public static ChangeSet agreed(List<? extends Edit> edits, String author, String comment) {
         return of(ConfigGrpc.getDecideReleaseMethod(), ConfigDecideReleaseRequest.getDefaultInstance(), edits)
-                .by(author, comment).with(Option.AGREED, true);
+                .by(author, comment)
+                .with(Option.AGREED, true);
     }
 
     ChangeSet by(String author, String comment) {
@@ -68,7 +70,8 @@ public record ChangeSet(
     }
 
     ChangeSet allowing(List<String> harms) {
-        List<String> all = Stream.concat(allowed.stream(), HarmCheck.validated(harms).stream()).toList();
+        List<String> all = Stream.concat(allowed.stream(), HarmCheck.validated(harms).stream())
+                .toList();
         return new ChangeSet(method, request, edits, author, comment, all, options, step, originals);
     }
 
@@ -84,7 +87,9 @@ public record ChangeSet(
     /** The same edits as copies. Their home has decided on every harm but the references, which differ between regions. */
     public ChangeSet copying(Map<EntryName, ConfigEntry> originals) {
         return new ChangeSet(method, request, edits, author, comment, allowed, options, step, originals)
-                .allowing(Harm.ids().stream().filter(id -> !id.equals(Harm.BROKEN_REFERENCES.id())).toList())
+                .allowing(Harm.ids().stream()
+                        .filter(id -> !id.equals(Harm.BROKEN_REFERENCES.id()))
+                        .toList())
                 .with(Option.COPY, true)
                 .with(Option.ALWAYS_NEW_VERSION, true);
     }
@@ -95,6 +100,8 @@ public record ChangeSet(
 
     /** The request with its namespace, which the write of a change request may leave empty. */
     public Message requestIn(String namespace) {
-        return request.toBuilder().setField(request.getDescriptorForType().findFieldByName("namespace"), namespace).build();
+        return request.toBuilder()
+                .setField(request.getDescriptorForType().findFieldByName("namespace"), namespace)
+                .build();
     }
 }

@@ -143,8 +143,7 @@ public final class ChangeSetWrite implements OptimisticTxnRunner.Change<Written>
         evaluation.attempt().harms.log(caller);
         for (Effect effect : evaluation.effects()) {
             EntryName name = effect.name();
-            if (effect instanceof Effect.Version(EntryState before, ConfigEntry version, _, _)
-                    && before.record().getSecret() && !version.getSecret() && !version.getDeleted()) {
+            if (effect instanceof Effect.Version made && made.before().record().getSecret() && !made.version().getSecret() && !made.version().getDeleted()) {
                 authorizer.recordAdminAction(caller, SecretDrafts.PUBLISH, ConfigPublishRequest.newBuilder()
                         .setNamespace(name.namespace()).addDrafts(ConfigDraft.newBuilder().setKey(name.toKey()).setPlain(true)).build(), revision);
             } else if (effect instanceof Effect.Schema schema && changes.has(Option.PLANNED)) {

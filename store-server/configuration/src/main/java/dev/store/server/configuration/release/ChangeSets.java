@@ -1,7 +1,9 @@
 package dev.store.server.configuration.release;
 
-import java.util.ArrayList;
 import com.google.protobuf.ByteString;
+import dev.store.api.Limits;
+import dev.store.api.configuration.Harm;
+import dev.store.api.internal.SecretEncoding;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
@@ -13,21 +15,19 @@ import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigPurgeRequest;
 import dev.store.api.v1.ConfigReleaseStep;
-import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.api.v1.ConfigRollbackRequest;
 import dev.store.api.v1.ConfigSetRetentionRequest;
 import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigStage;
 import dev.store.api.v1.ConfigStartGrayRequest;
-import java.time.Duration;
+import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
-import dev.store.api.configuration.Harm;
-import dev.store.api.Limits;
-import java.util.List;
-import io.grpc.MethodDescriptor;
-import org.jspecify.annotations.Nullable;
-import dev.store.api.internal.SecretEncoding;
 import dev.store.server.configuration.release.ChangeSet.Option;
+import io.grpc.MethodDescriptor;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Validates the requests that write configuration, and translates each into a {@link ChangeSet}. It reads no state. */
 public final class ChangeSets {
@@ -49,8 +49,12 @@ public final class ChangeSets {
         }
         List<Edit> edits = puts(namespace, request.getDraftsList());
         ConfigRequests.distinctEntries(names(edits));
-        request.getAssumedSchemasList().forEach(schema -> edits.add(
-                schema(ConfigRequests.entryOrGroup(namespace, schema.getGroup(), schema.getName()), schema.getSchema(), null, true)));
+        request.getAssumedSchemasList()
+                .forEach(schema -> edits.add(schema(
+                        ConfigRequests.entryOrGroup(namespace, schema.getGroup(), schema.getName()),
+                        schema.getSchema(),
+                        null,
+                        true)));
         return ChangeSet.of(ConfigGrpc.getPublishMethod(), request, edits)
                 .by(request.getAuthor(), request.getComment())
                 .allowing(request.getAllowList())
@@ -59,7 +63,11 @@ public final class ChangeSets {
     }
 
     public static ChangeSet rollback(String namespace, ConfigRollbackRequest request) {
-        Edit edit = restore(namespace, request.getKey(), request.getToVersion(), expected(request.hasExpectedVersion(), request.getExpectedVersion()));
+        Edit edit = restore(
+                namespace,
+                request.getKey(),
+                request.getToVersion(),
+                expected(request.hasExpectedVersion(), request.getExpectedVersion()));
         return ChangeSet.of(ConfigGrpc.getRollbackMethod(), request, List.of(edit))
                 .by(request.getAuthor(), request.getComment())
                 .allowing(request.getAllowList());
@@ -75,7 +83,10 @@ public final class ChangeSets {
 
     /** One step of a plan. */
     public static ChangeSet apply(String namespace, ConfigApplyRequest request) {
-        int changes = request.getDraftsCount() + request.getRestorationsCount() + request.getDeletionsCount() + request.getSchemasCount();
+        int changes = request.getDraftsCount()
+                + request.getRestorationsCount()
+                + request.getDeletionsCount()
+                + request.getSchemasCount();
         if (changes > Limits.CONFIG_STEP_CHANGES) {
             throw ConfigRequests.tooLarge("changes", String.valueOf(changes), Limits.CONFIG_STEP_CHANGES);
         }
@@ -86,13 +97,20 @@ public final class ChangeSets {
     /** A whole plan, of any size. It can be evaluated, but not written. */
     public static ChangeSet plan(String namespace, ConfigApplyRequest request) {
         List<Edit> edits = puts(namespace, request.getDraftsList());
-        request.getRestorationsList().forEach(old -> edits.add(
-                restore(namespace, old.getKey(), old.getVersion(), expected(old.hasExpectedVersion(), old.getExpectedVersion()))));
+        request.getRestorationsList()
+                .forEach(old -> edits.add(restore(
+                        namespace,
+                        old.getKey(),
+                        old.getVersion(),
+                        expected(old.hasExpectedVersion(), old.getExpectedVersion()))));
         edits.addAll(deletions(namespace, request.getDeletionsList()));
         ConfigRequests.distinct("entries", names(edits));
         List<Edit> schemas = request.getSchemasList().stream()
-                .map(change -> schema(ConfigRequests.entryOrGroup(namespace, change.getGroup(), change.getName()), change.getSchema(),
-                        expected(change.hasExpectedRevision(), change.getExpectedRevision()), false))
+                .map(change -> schema(
+                        ConfigRequests.entryOrGroup(namespace, change.getGroup(), change.getName()),
+                        change.getSchema(),
+                        expected(change.hasExpectedRevision(), change.getExpectedRevision()),
+                        false))
                 .toList();
         ConfigRequests.distinct("schemas", names(schemas));
         edits.addAll(schemas);
@@ -108,7 +126,11 @@ public final class ChangeSets {
 
     private static ConfigReleaseStep validated(ConfigReleaseStep step) {
         ConfigRequests.between("release.steps", step.getSteps(), 1, Limits.CONFIG_STAGED_STEPS);
-        ConfigRequests.between("release.step", step.getStep(), step.getRelease() == 0 ? 0 : 1, step.getRelease() == 0 ? 0 : step.getSteps() - 1L);
+        ConfigRequests.between(
+                "release.step",
+                step.getStep(),
+                step.getRelease() == 0 ? 0 : 1,
+                step.getRelease() == 0 ? 0 : step.getSteps() - 1L);
         ConfigRequests.text("release.plan_id", step.getPlanId());
         ConfigRequests.between("soak_ms", step.getStages().getSoakMs(), 0, MAX_SOAK.toMillis());
         List<ConfigStage> stages = step.getStages().getStagesList();
@@ -120,20 +142,28 @@ public final class ChangeSets {
             } else if (stage.hasPercent()) {
                 ConfigRequests.between("percent of stage " + (i + 1), stage.getPercent(), 1, 99);
             } else {
-                ConfigRequests.between("instances of stage " + (i + 1), stage.getInstances(), 1, Limits.CONFIG_STAGE_INSTANCES);
+                ConfigRequests.between(
+                        "instances of stage " + (i + 1), stage.getInstances(), 1, Limits.CONFIG_STAGE_INSTANCES);
             }
         }
         return step;
     }
 
     public static ChangeSet purge(String namespace, ConfigPurgeRequest request) {
-        Edit edit = new Edit.Purge(ConfigRequests.entry(namespace, request.getKey()), expected(request.hasExpectedVersion(), request.getExpectedVersion()));
+        Edit edit = new Edit.Purge(
+                ConfigRequests.entry(namespace, request.getKey()),
+                expected(request.hasExpectedVersion(), request.getExpectedVersion()));
         return ChangeSet.of(ConfigGrpc.getPurgeMethod(), request, List.of(edit));
     }
 
     public static ChangeSet startGray(String namespace, ConfigStartGrayRequest sent) {
-        ConfigStartGrayRequest request = sent.hasDraft() ? sent.toBuilder().setDraft(SecretEncoding.decode(sent.getDraft())).build() : sent;
-        EntryName name = ConfigRequests.entry(namespace, request.hasDraft() ? request.getDraft().getKey() : request.getKey());
+        ConfigStartGrayRequest request = sent.hasDraft()
+                ? sent.toBuilder()
+                        .setDraft(SecretEncoding.decode(sent.getDraft()))
+                        .build()
+                : sent;
+        EntryName name = ConfigRequests.entry(
+                namespace, request.hasDraft() ? request.getDraft().getKey() : request.getKey());
         if (request.hasDraft()) {
             ConfigRequests.draft(request.getDraft());
         } else if (!request.hasRule()) {
@@ -151,13 +181,21 @@ public final class ChangeSets {
 
     private static void checkAutoAbort(ConfigStartGrayRequest request) {
         int count = request.getAutoAbort();
-        if (request.hasAutoAbort() && (count < 0 || count > Limits.CONFIG_AUTO_ABORT_INSTANCES || !request.hasDraft())) {
-            throw ConfigRequests.invalid("auto_abort", String.valueOf(count),
-                    request.hasDraft() ? "0 to " + Limits.CONFIG_AUTO_ABORT_INSTANCES : "none, because only the rule changes");
+        if (request.hasAutoAbort()
+                && (count < 0 || count > Limits.CONFIG_AUTO_ABORT_INSTANCES || !request.hasDraft())) {
+            throw ConfigRequests.invalid(
+                    "auto_abort",
+                    String.valueOf(count),
+                    request.hasDraft()
+                            ? "0 to " + Limits.CONFIG_AUTO_ABORT_INSTANCES
+                            : "none, because only the rule changes");
         }
         int principals = request.getRejectionsFromCount();
         if (principals > (request.hasDraft() ? MAX_PRINCIPALS : 0)) {
-            throw ConfigRequests.invalid("rejections_from", principals + " principals", "at most " + MAX_PRINCIPALS + ", and none if only the rule changes");
+            throw ConfigRequests.invalid(
+                    "rejections_from",
+                    principals + " principals",
+                    "at most " + MAX_PRINCIPALS + ", and none if only the rule changes");
         }
         for (String principal : request.getRejectionsFromList()) {
             ConfigRequests.text("rejections_from", principal);
@@ -175,16 +213,25 @@ public final class ChangeSets {
         return endGray(ConfigGrpc.getAbortGrayMethod(), namespace, request, false);
     }
 
-    private static ChangeSet endGray(MethodDescriptor<?, ?> method, String namespace, ConfigEndGrayRequest request, boolean promotes) {
+    private static ChangeSet endGray(
+            MethodDescriptor<?, ?> method, String namespace, ConfigEndGrayRequest request, boolean promotes) {
         ConfigRequests.notNegative("expected_version", request.getExpectedVersion());
-        Edit edit = new Edit.EndCanary(ConfigRequests.entry(namespace, request.getKey()), promotes, expected(request.hasExpectedVersion(), request.getExpectedVersion()));
-        return ChangeSet.of(method, request, List.of(edit)).by(request.getAuthor(), request.getComment()).allowing(request.getAllowList());
+        Edit edit = new Edit.EndCanary(
+                ConfigRequests.entry(namespace, request.getKey()),
+                promotes,
+                expected(request.hasExpectedVersion(), request.getExpectedVersion()));
+        return ChangeSet.of(method, request, List.of(edit))
+                .by(request.getAuthor(), request.getComment())
+                .allowing(request.getAllowList());
     }
 
     public static ChangeSet setSchema(String namespace, ConfigSetSchemaRequest request) {
         ConfigRequests.schema(request.getSchema());
-        Edit edit = new Edit.Attach(ConfigRequests.entryOrGroup(namespace, request.getGroup(), request.getName()), request.getSchema(),
-                expected(request.hasExpectedRevision() && !request.getDryRun(), request.getExpectedRevision()), request.getForce() || request.getDryRun());
+        Edit edit = new Edit.Attach(
+                ConfigRequests.entryOrGroup(namespace, request.getGroup(), request.getName()),
+                request.getSchema(),
+                expected(request.hasExpectedRevision() && !request.getDryRun(), request.getExpectedRevision()),
+                request.getForce() || request.getDryRun());
         return ChangeSet.of(ConfigGrpc.getSetSchemaMethod(), request, List.of(edit))
                 .by(request.getAuthor(), request.getComment())
                 .allowing(request.getAllowList())
@@ -192,8 +239,10 @@ public final class ChangeSets {
     }
 
     public static ChangeSet deleteSchema(String namespace, ConfigDeleteSchemaRequest request) {
-        Edit edit = new Edit.Detach(ConfigRequests.entryOrGroup(namespace, request.getGroup(), request.getName()),
-                expected(request.hasExpectedRevision(), request.getExpectedRevision()), true);
+        Edit edit = new Edit.Detach(
+                ConfigRequests.entryOrGroup(namespace, request.getGroup(), request.getName()),
+                expected(request.hasExpectedRevision(), request.getExpectedRevision()),
+                true);
         return ChangeSet.of(ConfigGrpc.getDeleteSchemaMethod(), request, List.of(edit));
     }
 
@@ -224,14 +273,18 @@ public final class ChangeSets {
 
     private static List<Edit> deletions(String namespace, List<ConfigDeletion> deletions) {
         return deletions.stream()
-                .<Edit>map(wanted -> new Edit.Delete(ConfigRequests.entry(namespace, wanted.getKey()), expected(wanted.hasExpectedVersion(), wanted.getExpectedVersion())))
+                .<Edit>map(wanted -> new Edit.Delete(
+                        ConfigRequests.entry(namespace, wanted.getKey()),
+                        expected(wanted.hasExpectedVersion(), wanted.getExpectedVersion())))
                 .toList();
     }
 
     /** An empty schema detaches the present one. */
     public static Edit schema(EntryName target, ByteString schema, @Nullable Long expected, boolean forced) {
         ConfigRequests.schema(schema);
-        return schema.isEmpty() ? new Edit.Detach(target, expected, false) : new Edit.Attach(target, schema, expected, forced);
+        return schema.isEmpty()
+                ? new Edit.Detach(target, expected, false)
+                : new Edit.Attach(target, schema, expected, forced);
     }
 
     static @Nullable Long expected(boolean given, long value) {

@@ -1,16 +1,9 @@
 package dev.store.server.configuration.release;
 
-import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.raft.Caller;
-import dev.store.raft.keyspace.RecordKey;
-import dev.store.raft.keyspace.RecordKind;
-import dev.store.raft.v1.Command;
 import dev.store.server.configuration.model.EntryName;
-import dev.store.server.discovery.regions.RegionNames;
 import dev.store.server.discovery.regions.RegionView;
-import dev.store.server.kernel.records.RecordCommand;
 import java.util.Map;
 
 /**
@@ -31,7 +24,7 @@ public final class CopiedGroups {
 
     void requireWritable(EntryName name) {
         String home = regions.home(name.namespace(), name.group()).orElse(null);
-        if (home != null ) {
+        if (home != null) {
             throw new StoreException(
                     ErrorCode.READ_ONLY_COPY,
                     "group " + name.group() + " of namespace " + name.namespace() + " is a copy from region " + home
@@ -40,6 +33,4 @@ public final class CopiedGroups {
                     null);
         }
     }
-
-    
 }

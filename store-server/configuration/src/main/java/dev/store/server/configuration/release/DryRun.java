@@ -30,7 +30,9 @@ record DryRun(Evaluation evaluation) {
         for (Effect effect : evaluation.effects()) {
             if (effect instanceof Effect.None(EntryState before)) {
                 response.addOutcomes(unchanged(before));
-            } else if (effect instanceof Effect.Version(EntryState before, ConfigEntry next, _, _)) {
+            } else if (effect instanceof Effect.Version made) {
+EntryState before = made.before();
+ConfigEntry next = made.version();
                 ConfigOutcome.Builder outcome = unchanged(before).setVersion(next.getVersion()).setChanged(true).setDiff(diff(before, next));
                 if (outcome.getDiffBytes().size() > left) {
                     outcome.setDiff("@@ " + outcome.getDiffBytes().size()

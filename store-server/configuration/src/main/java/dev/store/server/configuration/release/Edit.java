@@ -5,8 +5,9 @@ import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigRetention;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.server.configuration.model.EntryName;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
 /** What a write asks for one entry, schema or retention policy. An {@code expected} number of null accepts any. */
 public sealed interface Edit {
     /** An entry, or for a schema and a retention policy also a group. */
@@ -29,7 +30,8 @@ public sealed interface Edit {
      *
      * @param expected the canary version
      */
-    record EndCanary(EntryName name, boolean promotes, @Nullable Long expected) implements Edit {}
+    record EndCanary(
+            EntryName name, boolean promotes, @Nullable Long expected) implements Edit {}
 
     /**
      * Attaches a schema.
@@ -37,7 +39,8 @@ public sealed interface Edit {
      * @param expected the revision of the attached schema
      * @param forced whether existing content may violate it
      */
-    record Attach(EntryName name, ByteString schema, @Nullable Long expected, boolean forced) implements Edit {}
+    record Attach(
+            EntryName name, ByteString schema, @Nullable Long expected, boolean forced) implements Edit {}
 
     /**
      * Detaches a schema.

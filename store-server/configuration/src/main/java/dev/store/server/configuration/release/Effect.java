@@ -8,8 +8,9 @@ import dev.store.raft.v1.ConfigSchemaRecord;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
 import dev.store.server.configuration.model.EntryVersion;
-import org.jspecify.annotations.Nullable;
 import dev.store.server.configuration.model.StoredHead;
+import org.jspecify.annotations.Nullable;
+
 /** What an {@link Edit} does to the stored state, once it has been validated. */
 public sealed interface Effect {
     EntryName name();
@@ -29,7 +30,11 @@ public sealed interface Effect {
      * @param canary the canary release that it starts; null if it becomes the newest version
      * @param firstKept the older versions are deleted
      */
-    record Version(EntryState before, ConfigEntry version, @Nullable ConfigGrayRecord canary, long firstKept) implements Effect {
+    record Version(
+            EntryState before,
+            ConfigEntry version,
+            @Nullable ConfigGrayRecord canary,
+            long firstKept) implements Effect {
         @Override
         public EntryName name() {
             return before.name();
@@ -42,7 +47,11 @@ public sealed interface Effect {
      * @param version the canary version as it is stored, which is sealed if it is secret
      * @param canary the release after the step; null if the step ends it
      */
-    record Step(EntryState before, ConfigEntry version, ConfigCanaryStep step, @Nullable ConfigGrayRecord canary) implements Effect {
+    record Step(
+            EntryState before,
+            ConfigEntry version,
+            ConfigCanaryStep step,
+            @Nullable ConfigGrayRecord canary) implements Effect {
         @Override
         public EntryName name() {
             return before.name();
@@ -50,7 +59,8 @@ public sealed interface Effect {
 
         /** Whether it only aborts the release, or continues one whose content has been approved. */
         boolean needsNoApproval() {
-            return step.getAction() == ConfigCanaryStep.Action.ACTION_ABORTED || EntryVersion.isApproved(version.getReview(), version.getCanaryStepsList());
+            return step.getAction() == ConfigCanaryStep.Action.ACTION_ABORTED
+                    || EntryVersion.isApproved(version.getReview(), version.getCanaryStepsList());
         }
     }
 

@@ -6,14 +6,9 @@ import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.ConfigReview;
 import dev.store.raft.Caller;
-import dev.store.raft.v1.CommandResult;
 import dev.store.server.configuration.model.ConfigPermissions;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
-import dev.store.server.configuration.release.Clearance;
-import dev.store.server.configuration.release.ConfigContext;
-import dev.store.server.configuration.release.OptimisticTxnRunner;
-import dev.store.server.configuration.release.OptimisticTxnRunner.Change;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -25,19 +20,19 @@ public final class EmergencyOverride implements Clearance {
     private final ConfigContext context;
     private final Caller caller;
     private final ChangeSet changes;
-private final String method;
+    private final String method;
     private final Message request;
 
     /** Whether the latest attempt, which is the one that takes effect, has passed a rule. */
     private volatile boolean used;
 
     EmergencyOverride(ConfigContext context, Caller caller, ChangeSet changes) {
-this.context = context;
-this.caller = caller;
-this.changes = changes;
-this.method = changes.method().getFullMethodName();
-this.request = changes.request();
-}
+        this.context = context;
+        this.caller = caller;
+        this.changes = changes;
+        this.method = changes.method().getFullMethodName();
+        this.request = changes.request();
+    }
 
     /** The reason that a write request gives; empty if it is no override. */
     public static String reason(Message request) {
@@ -49,21 +44,24 @@ this.request = changes.request();
         if (reason(request).isBlank()) {
             throw ConfigRequests.invalid(FIELD, reason(request), "the reason for the override");
         }
-        return context.txnRunner().run(caller, new ChangeSetWrite(context, caller, changes, this)).whenComplete((response, failure) -> {
-            ErrorCode code =
-                    failure == null ? null : GrpcErrors.fromGrpc(failure).code();
-            if (used && code != null && code.outcome() == ErrorCode.Outcome.UNKNOWN) {
-                context.authorizer().recordUncertainAdminAction(caller, method, request, code.name());
-            }
-        });
+        return context.txnRunner()
+                .run(caller, new ChangeSetWrite(context, caller, changes, this))
+                .whenComplete((response, failure) -> {
+                    ErrorCode code = failure == null
+                            ? null
+                            : GrpcErrors.fromGrpc(failure).code();
+                    if (used && code != null && code.outcome() == ErrorCode.Outcome.UNKNOWN) {
+                        context.authorizer().recordUncertainAdminAction(caller, method, request, code.name());
+                    }
+                });
     }
 
     @Override
-public void committed(long revision) {
-if (used) {
-context.authorizer().recordAdminAction(caller, method, request, revision);
-}
-}
+    public void committed(long revision) {
+        if (used) {
+            context.authorizer().recordAdminAction(caller, method, request, revision);
+        }
+    }
 
     @Override
     public @Nullable Stamp admit(List<EntryName> ruled) {

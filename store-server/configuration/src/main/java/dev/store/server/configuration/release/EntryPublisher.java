@@ -1,6 +1,5 @@
 package dev.store.server.configuration.release;
 
-import dev.store.server.configuration.model.EntryState;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
@@ -9,6 +8,7 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.server.configuration.content.rules.Publisher;
 import dev.store.server.configuration.model.ConfigView;
 import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.EntryState;
 import dev.store.server.kernel.records.RecordCommand;
 import java.util.Map;
 import java.util.Set;
@@ -42,7 +42,7 @@ final class EntryPublisher implements Publisher {
     public Map<String, String> labels(String namespace, String group, String name) {
         consultedGroups.add(group);
         EntryState state = view.entry(new EntryName(namespace, group, name));
-ConfigEntry newest = state == null ? null : state.current();
+        ConfigEntry newest = state == null ? null : state.current();
         return newest == null ? Map.of() : newest.getLabelsMap();
     }
 

@@ -187,7 +187,8 @@ public final class Evaluation {
     private void checkGroups() {
         Map<EntryName, ConfigEntry> contents = new LinkedHashMap<>();
         for (Effect effect : effects) {
-            if (effect instanceof Effect.Version(_, ConfigEntry version, _, _)) {
+            if (effect instanceof Effect.Version made) {
+ConfigEntry version = made.version();
                 ReleaseStep step = version.getCause() == ConfigCause.CONFIG_CAUSE_GRAY ? ReleaseStep.START_CANARY : ReleaseStep.REPLACE;
                 attempt.harms.add(Harm.LOST_PROTECTION, context.validator().lostProtection(effect.name(), step, version.getDeleted() ? null : version));
                 if (!version.getDeleted()) {

@@ -1,6 +1,5 @@
 package dev.store.server.configuration.release;
 
-import com.google.protobuf.Message;
 import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -10,7 +9,6 @@ import dev.store.server.configuration.content.reference.BrokenReference;
 import dev.store.server.configuration.content.reference.ReferenceCheck;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
-import io.grpc.MethodDescriptor;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
@@ -25,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Collects the {@linkplain Harm harms} of one attempt of a write, and refuses those that its request does not allow. One refusal names
- * them all, so that the caller decides once. 
+ * them all, so that the caller decides once.
  */
 public final class HarmCheck {
     private static final Logger LOG = LoggerFactory.getLogger(HarmCheck.class);
@@ -58,8 +56,6 @@ public final class HarmCheck {
         }
         return ids;
     }
-
-    
 
     /** Records a harm, unless there are no descriptions. */
     public HarmCheck add(Harm harm, List<String> descriptions) {
@@ -124,8 +120,6 @@ public final class HarmCheck {
                 .flatMap(harm -> found.getOrDefault(harm, Set.of()).stream())
                 .toList();
     }
-
-    
 
     /** Logs the protection that a committed write has removed, because the audit log may be off. */
     void log(Caller caller) {

@@ -1,23 +1,19 @@
 package dev.store.server.configuration.release;
 
-import dev.store.server.configuration.model.LocalRead;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
-import dev.store.server.configuration.content.reference.References;
+import dev.store.server.configuration.model.LocalRead;
 import dev.store.server.kernel.records.OptimisticRetry;
 import dev.store.server.kernel.records.RecordCommand;
 import dev.store.server.kernel.records.Records;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ThreadLocalRandom;
@@ -30,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The first plan uses this member's in-memory view, which may be stale. The view is refreshed only if that plan
  * fails or changes nothing, so the usual write needs no extra round trip.
- 
+ *
  */
 public final class OptimisticTxnRunner {
     private static final int MAX_ATTEMPTS = 100;
@@ -38,7 +34,6 @@ public final class OptimisticTxnRunner {
     private static final int FIRST_PAUSE = 4;
 
     private static final int LONGEST_PAUSE_MILLIS = 60;
-    
 
     /**
      * The outcome of planning one attempt.
@@ -79,7 +74,7 @@ public final class OptimisticTxnRunner {
 
     /** Runs a write on behalf of a caller. It completes once this member's views, which also feed xDS, include the write. */
     public <T> CompletableFuture<T> run(Caller caller, Change<T> change) {
-        
+
         return OptimisticRetry.run(
                 MAX_ATTEMPTS,
                 new Run<>(caller, change)::attempt,
@@ -89,12 +84,10 @@ public final class OptimisticTxnRunner {
                                 + " (expected: fewer concurrent writes to the same entries; try again)"));
     }
 
-    
-
     private final class Run<T> {
         private final Caller caller;
         private final Change<T> change;
-        
+
         /** The revision of the last conflict, which the next attempt waits for. */
         private volatile long conflictRevision;
 
@@ -107,7 +100,7 @@ public final class OptimisticTxnRunner {
             if (number == 1) {
                 return attempt(false, LocalRead.NOW);
             }
-            
+
             return pause(number - 1).thenCompose(done -> attempt(true, LocalRead.at(conflictRevision)));
         }
 
@@ -147,9 +140,9 @@ public final class OptimisticTxnRunner {
                 return CompletableFuture.completedFuture(new Planned<>(null, null, e));
             }
             return plan.handle((made, failure) -> {
-if (failure == null) {
-RecordCommand command = made.command();
-return new Planned<>(command == null ? null : command.build(), made.unchanged(), null);
+                if (failure == null) {
+                    RecordCommand command = made.command();
+                    return new Planned<>(command == null ? null : command.build(), made.unchanged(), null);
                 }
                 Throwable cause = failure instanceof CompletionException && failure.getCause() != null
                         ? failure.getCause()
@@ -161,15 +154,13 @@ return new Planned<>(command == null ? null : command.build(), made.unchanged(),
             });
         }
 
-        
-
         private CompletableFuture<Optional<T>> propose(Command command) {
             return records.commitAndAwaitViews(command).thenCompose(result -> {
-conflictRevision = result.getRevision();
-return result.getTxn().getSucceeded()
-    ? change.committed(result).thenApply(done -> Optional.of(change.response(result)))
-    : CompletableFuture.completedFuture(Optional.empty());
-});
+                conflictRevision = result.getRevision();
+                return result.getTxn().getSucceeded()
+                        ? change.committed(result).thenApply(done -> Optional.of(change.response(result)))
+                        : CompletableFuture.completedFuture(Optional.empty());
+            });
         }
 
         private CompletableFuture<Boolean> pause(int number) {

@@ -1,8 +1,6 @@
 package dev.store.server.configuration.release;
 
-import java.util.function.Function;
 import com.google.protobuf.ByteString;
-import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
@@ -15,7 +13,6 @@ import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
-import dev.store.raft.v1.ConfigPolicyRecord;
 import dev.store.server.configuration.content.format.ContentParser;
 import dev.store.server.configuration.content.format.SpringCompatibilityCheck;
 import dev.store.server.configuration.content.rules.ContentRule;
@@ -24,24 +21,20 @@ import dev.store.server.configuration.content.schema.AttachedSchema;
 import dev.store.server.configuration.content.secret.SecretErrors;
 import dev.store.server.configuration.model.ConfigView;
 import dev.store.server.configuration.model.EntryName;
-import dev.store.server.configuration.model.EntryState;
-import dev.store.server.configuration.model.VersionNumbers;
 import dev.store.server.kernel.auth.Authorizer;
 import dev.store.server.kernel.records.RecordCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Validates the content of a new version: its format, its schemas, and the rule of its group. */
 public final class PublishValidator {
-    
 
     private final ConfigView view;
     private final Authorizer authorizer;
@@ -55,8 +48,6 @@ public final class PublishValidator {
         this.view = view;
         this.rules = rules.stream().collect(Collectors.toUnmodifiableMap(ContentRule::group, rule -> rule));
     }
-
-    
 
     /** Whether validating the content may take too long to run on an event loop. */
     boolean isExpensive(EntryName name, ConfigType type, ByteString content) {
@@ -81,7 +72,11 @@ public final class PublishValidator {
         return content(name, type, content, view::schema);
     }
 
-    Optional<String> content(EntryName name, ConfigType type, ByteString content, Function<EntryName, @Nullable AttachedSchema> schemas) {
+    Optional<String> content(
+            EntryName name,
+            ConfigType type,
+            ByteString content,
+            Function<EntryName, @Nullable AttachedSchema> schemas) {
         AttachedSchema own = schemas.apply(name);
         AttachedSchema group = schemas.apply(name.wholeGroup());
         ContentRule rule = rules.get(name.group());
@@ -115,7 +110,8 @@ public final class PublishValidator {
     }
 
     /** Like the other overload, for a version whose errors must not quote it if it is secret. */
-    Optional<String> content(EntryName name, ConfigEntry version, Function<EntryName, @Nullable AttachedSchema> schemas) {
+    Optional<String> content(
+            EntryName name, ConfigEntry version, Function<EntryName, @Nullable AttachedSchema> schemas) {
         try {
             return content(name, ConfigTypes.of(version), version.getContent(), schemas)
                     .map(difference -> version.getSecret() ? SecretDrafts.SPRING_DIFFERENCE : difference);
@@ -206,6 +202,4 @@ public final class PublishValidator {
     static ContentRule.Draft draft(EntryName name, ConfigEntry version) {
         return new ContentRule.Draft(name.name(), version.getType(), version.getContent());
     }
-
-    
 }

@@ -1,24 +1,24 @@
 package dev.store.server.configuration.release;
 
-import java.util.stream.Collectors;
+import com.google.protobuf.Empty;
 import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.server.configuration.content.reference.ReferenceCheck;
+import dev.store.server.configuration.content.spring.SpringNames;
 import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.Reference;
+import dev.store.server.configuration.release.ChangeSet.Option;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Optional;
-import dev.store.raft.keyspace.RecordKey;
-import dev.store.raft.keyspace.RecordKind;
-import dev.store.server.configuration.model.Reference;
-import dev.store.server.configuration.content.reference.ReferenceCheck;
 import java.util.Set;
-import dev.store.server.configuration.content.spring.SpringNames;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import com.google.protobuf.Empty;
-import dev.store.server.configuration.release.ChangeSet.Option;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Checks what one attempt of a write does to references, and keeps that verdict true until the commit.
@@ -31,7 +31,8 @@ final class ReferenceEffects {
     /** One marker of a group replaces this many of its entries, which keeps a command small. */
     private static final int MARKERS_PER_GROUP = 32;
 
-    private static final ConfigEntry DELETED = ConfigEntry.newBuilder().setDeleted(true).build();
+    private static final ConfigEntry DELETED =
+            ConfigEntry.newBuilder().setDeleted(true).build();
 
     private final Attempt attempt;
     private final ConfigContext context;
@@ -51,7 +52,8 @@ final class ReferenceEffects {
     ReferenceCheck checker() {
         if (checker == null) {
             ReferenceCheck check = context.references().check(attempt.caller, attempt.view);
-            boolean own = attempt.changes.edits().stream().allMatch(edit -> edit instanceof Edit.Put || edit instanceof Edit.Delete || edit.isSchema());
+            boolean own = attempt.changes.edits().stream()
+                    .allMatch(edit -> edit instanceof Edit.Put || edit instanceof Edit.Delete || edit.isSchema());
             checker = own ? check.ofOwnDrafts() : check;
         }
         return checker;
@@ -69,9 +71,13 @@ final class ReferenceEffects {
         warnings = attempt.harms.addReferences(checker(), proposed, this::mayBeUnresolved);
         checker().guard(attempt.command);
         if (attempt.changes.has(Option.PLANNED)) {
-            requireNoNewUsers(proposed.keySet().stream().filter(name -> !isNew(name)).toList());
+            requireNoNewUsers(
+                    proposed.keySet().stream().filter(name -> !isNew(name)).toList());
         }
-        proposed.keySet().forEach(name -> checker().references(name, proposed::get).forEach(reference -> targets.add(reference.indexKey())));
+        proposed.keySet()
+                .forEach(name -> checker()
+                        .references(name, proposed::get)
+                        .forEach(reference -> targets.add(reference.indexKey())));
     }
 
     /** The version that an effect gives to subscribers which did not get it before. */
@@ -81,16 +87,22 @@ final class ReferenceEffects {
         } else if (effect instanceof Effect.Step step && step.canary() == null) {
             boolean promoted = step.step().getAction() == ConfigCanaryStep.Action.ACTION_PROMOTED;
             long number = promoted ? step.version().getVersion() : step.before().newestNumber();
-            return Optional.of(number == 0 ? DELETED : context.secrets().open(attempt.stored, step.name(), attempt.stored.version(step.name(), number)));
+            return Optional.of(
+                    number == 0
+                            ? DELETED
+                            : context.secrets()
+                                    .open(attempt.stored, step.name(), attempt.stored.version(step.name(), number)));
         }
         return Optional.empty();
     }
 
     /** A new entry may precede its targets, unless it is part of a plan, or Spring clients get it without asking for it. */
     private boolean mayBeUnresolved(EntryName name) {
-        return isNew(name) && (attempt.changes.has(Option.PLANNED)
-                ? attempt.changes.has(Option.NEW_MAY_BE_UNRESOLVED)
-                : !name.group().equals(SpringNames.DEFAULT_GROUP) && !SpringNames.DEFAULT_LABELS.contains(name.group()));
+        return isNew(name)
+                && (attempt.changes.has(Option.PLANNED)
+                        ? attempt.changes.has(Option.NEW_MAY_BE_UNRESOLVED)
+                        : !name.group().equals(SpringNames.DEFAULT_GROUP)
+                                && !SpringNames.DEFAULT_LABELS.contains(name.group()));
     }
 
     private boolean isNew(EntryName name) {
@@ -108,7 +120,8 @@ final class ReferenceEffects {
         replaced.stream()
                 .flatMap(name -> Stream.of(name, name.wholeGroup(), new EntryName(name.namespace(), Reference.ANY, "")))
                 .distinct()
-                .forEach(name -> attempt.command.whenNotPutAfter(name.key(RecordKind.CONFIG_USE), attempt.view.revision()));
+                .forEach(name ->
+                        attempt.command.whenNotPutAfter(name.key(RecordKind.CONFIG_USE), attempt.view.revision()));
     }
 
     /** Puts the use markers. Only an existing target gets one, so their number is bounded. */
@@ -116,16 +129,21 @@ final class ReferenceEffects {
         if (!context.hasStagedReleases()) {
             return;
         }
-        targets.stream().filter(this::exists).sorted().collect(Collectors.groupingBy(EntryName::wholeGroup)).forEach((group, names) -> {
-            for (EntryName name : names.size() > MARKERS_PER_GROUP ? List.of(group) : names) {
-                attempt.command.put(name.key(RecordKind.CONFIG_USE), Empty.getDefaultInstance());
-            }
-        });
+        targets.stream()
+                .filter(this::exists)
+                .sorted()
+                .collect(Collectors.groupingBy(EntryName::wholeGroup))
+                .forEach((group, names) -> {
+                    for (EntryName name : names.size() > MARKERS_PER_GROUP ? List.of(group) : names) {
+                        attempt.command.put(name.key(RecordKind.CONFIG_USE), Empty.getDefaultInstance());
+                    }
+                });
     }
 
     private boolean exists(EntryName target) {
         EntryName next = context.view().entriesAfter(target, true).ceilingKey(target);
-        return target.group().equals(Reference.ANY) || (next != null && target.equals(target.name().isEmpty() ? next.wholeGroup() : next));
+        return target.group().equals(Reference.ANY)
+                || (next != null && target.equals(target.name().isEmpty() ? next.wholeGroup() : next));
     }
 
     List<String> warnings() {

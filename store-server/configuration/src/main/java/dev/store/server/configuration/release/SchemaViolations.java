@@ -1,6 +1,5 @@
 package dev.store.server.configuration.release;
 
-import dev.store.raft.keyspace.RecordKind;
 import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -9,6 +8,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigViolation;
 import dev.store.raft.Caller;
+import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.content.format.ContentParser;
 import dev.store.server.configuration.content.format.SpringCompatibilityCheck;
@@ -35,7 +35,7 @@ final class SchemaViolations {
     private final JsonSchema schema;
     private final Set<String> warnings;
     private final Attempt attempt;
-private final Edit.Attach edit;
+    private final Edit.Attach edit;
     private final List<ConfigViolation> violations = new ArrayList<>();
 
     /** Compiles the schema, and fails if it is malformed. */
@@ -49,7 +49,9 @@ private final Edit.Attach edit;
         try {
             this.schema = JsonSchema.compile(edit.schema());
         } catch (StoreException e) {
-            throw isPlanned() ? new StoreException(e.code(), "schema of " + edit.name() + ": " + e.getMessage(), e.details(), e) : e;
+            throw isPlanned()
+                    ? new StoreException(e.code(), "schema of " + edit.name() + ": " + e.getMessage(), e.details(), e)
+                    : e;
         }
     }
 
@@ -77,10 +79,14 @@ private final Edit.Attach edit;
                     .ifPresent(record -> checkEntry(target, record));
         }
         if (!violations.isEmpty() && !edit.forced()) {
-            throw refusal(isPlanned() ? "content that satisfies the new schema of " + target
-                    : "existing content that satisfies the schema; use a dry run to list all violations, or force to attach it anyway");
+            throw refusal(
+                    isPlanned()
+                            ? "content that satisfies the new schema of " + target
+                            : "existing content that satisfies the schema; use a dry run to list all violations, or force to attach it anyway");
         }
-        attempt.command.whenNonePutAfter(target.name().isEmpty() ? target.groupPrefix(RecordKind.CONFIG) : target.key(RecordKind.CONFIG), stored.revision());
+        attempt.command.whenNonePutAfter(
+                target.name().isEmpty() ? target.groupPrefix(RecordKind.CONFIG) : target.key(RecordKind.CONFIG),
+                stored.revision());
         return violations;
     }
 
@@ -90,9 +96,9 @@ private final Edit.Attach edit;
                 continue;
             }
             ConfigEntry entry = stored.version(name, number);
-if (entry.getDeleted()) {
-continue;
-}
+            if (entry.getDeleted()) {
+                continue;
+            }
             // Whether a schema accepts a secret tells something about its content.
             if (!entry.getSecret() || context.secrets().mayReveal(caller, name)) {
                 validate(name, context.secrets().reveal(caller, SET, stored, name, entry));

@@ -1,21 +1,22 @@
 package dev.store.server.configuration.release;
 
-import dev.store.api.v1.AccessMode;
-import java.util.ArrayList;
 import com.google.protobuf.ByteString;
-import java.util.concurrent.CompletionException;
+import dev.store.api.configuration.Harm;
+import dev.store.api.error.GrpcErrors;
+import dev.store.api.internal.SecretEncoding;
+import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
+import dev.store.server.configuration.content.format.SpringCompatibilityCheck;
+import dev.store.server.configuration.content.secret.LostReaders;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
-import dev.store.api.error.GrpcErrors;
-import dev.store.api.configuration.Harm;
+import java.util.ArrayList;
 import java.util.List;
-import dev.store.server.configuration.content.secret.LostReaders;
-import dev.store.api.internal.SecretEncoding;
-import dev.store.server.configuration.content.format.SpringCompatibilityCheck;
+import java.util.concurrent.CompletionException;
+
 /** The checks that secret entries add to one attempt of a write. */
 final class SecretDrafts {
     /** Replaces the description of such a difference, which quotes the value. */
@@ -40,7 +41,8 @@ final class SecretDrafts {
         } else if (!before.record().getSecret() && !draft.getSecret()) {
             return false;
         } else if (context.validator().hasRule(name)) {
-            throw ConfigRequests.invalid("secret", name.toString(), "an entry that is not a traffic policy or a gateway");
+            throw ConfigRequests.invalid(
+                    "secret", name.toString(), "an entry that is not a traffic policy or a gateway");
         }
         try {
             var _ = context.secrets().prepare().join();
@@ -55,7 +57,8 @@ final class SecretDrafts {
         EntryName name = state.name();
         return context.secrets().mayReveal(attempt.caller, name)
                 && state.record().getSecret()
-                && context.secrets().hasContent(name, attempt.stored.sealedContent(name, state.newestNumber()), content);
+                && context.secrets()
+                        .hasContent(name, attempt.stored.sealedContent(name, state.newestNumber()), content);
     }
 
     /** The warnings about a version that changes whether its entry is secret, or is secret although nobody would expect it. */
@@ -76,8 +79,9 @@ final class SecretDrafts {
     private List<String> conversionWarnings(EntryName name, boolean existed) {
         List<String> warnings = new ArrayList<>();
         if (existed) {
-            warnings.add(name + SecretEncoding.BECOMES_SECRET + ": its earlier versions are deleted, but the log and the"
-                    + " backups still hold them unencrypted; change the passwords that they contained");
+            warnings.add(
+                    name + SecretEncoding.BECOMES_SECRET + ": its earlier versions are deleted, but the log and the"
+                            + " backups still hold them unencrypted; change the passwords that they contained");
         }
         if (context.authorizer().table().mode() != AccessMode.ACCESS_MODE_ENFORCE) {
             warnings.add("access control is not enforced, so every client can read secret entries");

@@ -119,7 +119,9 @@ private final Attempt attempt;
     /** Records an effect of the step, and returns whether the step itself writes it. Schemas wait for the promotion. */
     boolean add(Effect effect) {
         ConfigReleaseChange.Builder change = ConfigReleaseChange.newBuilder().setKey(effect.name().toKey());
-        if (effect instanceof Effect.Version(EntryState state, ConfigEntry version, _, _)) {
+        if (effect instanceof Effect.Version made) {
+EntryState state = made.before();
+ConfigEntry version = made.version();
             ConfigEntry replaced = Objects.requireNonNullElse(state.current(), ConfigEntry.getDefaultInstance());
             own.addChanges(change.setVersion(version.getVersion())
                     .setDeletion(version.getDeleted())

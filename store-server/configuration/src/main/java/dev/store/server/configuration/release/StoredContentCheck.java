@@ -186,7 +186,8 @@ public final class StoredContentCheck {
             ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
             return inputs.versions.stream()
                     .flatMap(version -> stored
-                            .findVersion(version.name, version.number).filter(entry -> !entry.getDeleted())
+                            .findVersion(version.name, version.number)
+                            .filter(entry -> !entry.getDeleted())
                             .flatMap(entry -> check(version.name, entry, inputs.access))
                             .stream())
                     .toList();

@@ -1,23 +1,24 @@
 package dev.store.server.configuration.release;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigVersionRecord;
 import dev.store.server.configuration.model.DeletedEntries;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryVersion;
-import com.google.protobuf.MessageLite;
-import org.jspecify.annotations.Nullable;
+import dev.store.server.configuration.model.StaleRequests;
+import dev.store.server.configuration.model.VersionNumbers;
 import dev.store.server.kernel.records.RecordCommand;
 import dev.store.server.kernel.records.RecordCreator;
-import dev.store.raft.keyspace.RecordKind;
-import java.util.Set;
-import dev.store.server.configuration.model.StaleRequests;
 import dev.store.server.kernel.records.VersionFloors;
-import dev.store.server.configuration.model.VersionNumbers;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Turns effects into the writes of records. It decides nothing. Every effect on an entry rewrites that entry's head record, so that
  * concurrent writes conflict, and then reads it, so that the response follows from the result alone.
@@ -48,7 +49,9 @@ record Transaction(Attempt attempt, RecordCommand command, Clearance.@Nullable S
         if (canary == null) {
             newest(head, version);
         } else {
-            head.setNewestVersion(before.getNewestVersion()).setDeleted(before.getDeleted()).setGrayVersion(version.getVersion());
+            head.setNewestVersion(before.getNewestVersion())
+                    .setDeleted(before.getDeleted())
+                    .setGrayVersion(version.getVersion());
             command.put(name.key(RecordKind.CONFIG_GRAY), canary);
         }
         if (!effect.before().isLive() && effect.before().modRevision() != 0) {
@@ -63,7 +66,9 @@ record Transaction(Attempt attempt, RecordCommand command, Clearance.@Nullable S
 
     private ConfigVersionRecord record(EntryName name, ConfigEntry version) {
         ConfigVersionRecord record = EntryVersion.record(
-                version.getSecret() ? EntryVersion.sealed(version, attempt.context.secrets().seal(name, version.getContent())) : version);
+                version.getSecret()
+                        ? EntryVersion.sealed(version, attempt.context.secrets().seal(name, version.getContent()))
+                        : version);
         if (stamp == null) {
             return record;
         }
@@ -89,12 +94,21 @@ record Transaction(Attempt attempt, RecordCommand command, Clearance.@Nullable S
             head.clearGrayVersion().setExpires(!effect.before().exists());
         }
         set(effect.name().key(RecordKind.CONFIG_GRAY), effect.canary());
-        put(effect.name(), head.build(), version.getVersion(),
-                EntryVersion.rewrittenRecord(version, stamp == null ? step : step.toBuilder().setReview(stamp.review()).build()));
+        put(
+                effect.name(),
+                head.build(),
+                version.getVersion(),
+                EntryVersion.rewrittenRecord(
+                        version,
+                        stamp == null
+                                ? step
+                                : step.toBuilder().setReview(stamp.review()).build()));
     }
 
     private static void newest(ConfigRecord.Builder head, ConfigEntry version) {
-        head.setNewestVersion(version.getVersion()).setDeleted(version.getDeleted()).setExpires(version.getDeleted());
+        head.setNewestVersion(version.getVersion())
+                .setDeleted(version.getDeleted())
+                .setExpires(version.getDeleted());
     }
 
     private void put(EntryName name, ConfigRecord head, long number, ConfigVersionRecord version) {

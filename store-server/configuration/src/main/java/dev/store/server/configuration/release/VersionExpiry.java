@@ -1,21 +1,14 @@
 package dev.store.server.configuration.release;
 
-import dev.store.server.configuration.model.EntryState;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.ConfigPolicyRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.ConfigView;
 import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.EntryState;
 import dev.store.server.configuration.model.EntryVersion;
-import dev.store.server.kernel.read.Reads;
 import dev.store.server.kernel.records.RecordAge;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
@@ -25,22 +18,23 @@ import java.util.function.Predicate;
  */
 public final class VersionExpiry {
     private static final int MAX_SCANNED = 100;
-    
 
     private final ConfigView view;
-    
+
     private final RecordAge ages;
 
     public VersionExpiry(ConfigView view, RecordAge ages) {
         this.view = view;
-        
+
         this.ages = ages;
     }
 
     /** The oldest version of an entry that the maximum age of its retention keeps; 1 if it keeps all. */
     long oldestToKeep(ConfigKeyspaceReader stored, EntryState state) {
         ConfigPolicyRecord policy = view.policy(state.name());
-        return policy == null || policy.getMaxAgeMs() == 0 || state.modRevision() == 0 ? 1 : firstYoung(stored, state.name(), state.record(), ages, policy.getMaxAgeMs());
+        return policy == null || policy.getMaxAgeMs() == 0 || state.modRevision() == 0
+                ? 1
+                : firstYoung(stored, state.name(), state.record(), ages, policy.getMaxAgeMs());
     }
 
     /** The version that was the newest {@code maxAgeMs} ago, or an older one if very many precede it. */

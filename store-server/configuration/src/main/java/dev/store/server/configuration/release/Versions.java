@@ -1,36 +1,36 @@
 package dev.store.server.configuration.release;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
-import dev.store.raft.Caller;
-import dev.store.server.configuration.content.format.ChangedValues;
+import dev.store.api.Limits;
+import dev.store.api.configuration.Harm;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.format.ConfigTypes;
+import dev.store.api.internal.Sha256;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
-import dev.store.raft.v1.ConfigGrayRecord;
-import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.raft.v1.ConfigPolicyRecord;
 import dev.store.api.v1.ConfigRelease;
-import dev.store.server.configuration.model.ConfigRequests;
-import dev.store.api.format.ConfigTypes;
-import java.util.function.Consumer;
+import dev.store.raft.Caller;
+import dev.store.raft.v1.ConfigGrayRecord;
+import dev.store.raft.v1.ConfigPolicyRecord;
+import dev.store.server.configuration.content.format.ChangedValues;
 import dev.store.server.configuration.content.format.ContentParser;
+import dev.store.server.configuration.content.format.SpringCompatibilityCheck;
+import dev.store.server.configuration.content.secret.SecretErrors;
+import dev.store.server.configuration.model.ConfigKeyspaceReader;
+import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.configuration.Harm;
-import dev.store.api.Limits;
-import java.util.List;
-import com.google.common.primitives.Longs;
-import java.util.Map;
-import java.security.MessageDigest;
-import org.jspecify.annotations.Nullable;
-import dev.store.server.configuration.content.secret.SecretErrors;
-import dev.store.api.internal.Sha256;
-import dev.store.server.configuration.content.format.SpringCompatibilityCheck;
-import dev.store.api.error.StoreException;
 import dev.store.server.configuration.model.StoredHead;
 import dev.store.server.configuration.model.VersionNumbers;
 import dev.store.server.configuration.release.ChangeSet.Option;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Validates the edits that add a version to an entry, and builds those versions. */
 final class Versions {
@@ -54,7 +54,8 @@ final class Versions {
     }
 
     Effect put(EntryName name, ConfigDraft draft) {
-        EntryState before = replaceable(name, ChangeSets.expected(draft.hasExpectedVersion(), draft.getExpectedVersion()));
+        EntryState before =
+                replaceable(name, ChangeSets.expected(draft.hasExpectedVersion(), draft.getExpectedVersion()));
         return released(before, fromDraft(before, draft, ConfigCause.CONFIG_CAUSE_PUBLISH));
     }
 
@@ -62,13 +63,19 @@ final class Versions {
         EntryName name = edit.name();
         ConfigEntry old = attempt.stored.version(name, edit.version());
         if (old.getDeleted()) {
-            throw ConfigRequests.invalid("to_version", String.valueOf(edit.version()), "a version with content; this version is a deletion");
+            throw ConfigRequests.invalid(
+                    "to_version", String.valueOf(edit.version()), "a version with content; this version is a deletion");
         } else if (old.getSecret() && !attempt.stored.entry(name).getSecret()) {
-            throw ConfigRequests.invalid("to_version", String.valueOf(edit.version()),
+            throw ConfigRequests.invalid(
+                    "to_version",
+                    String.valueOf(edit.version()),
                     "a plain version, because " + name + " is no longer secret; publish it with --secret first");
         } else if (old.getGray()) {
-            attempt.harms.add(Harm.REJECTED_VERSION, List.of("version " + old.getVersion() + " of " + name
-                    + " is a canary version that was never promoted, and the rollback gives it to all subscribers"));
+            attempt.harms.add(
+                    Harm.REJECTED_VERSION,
+                    List.of(
+                            "version " + old.getVersion() + " of " + name
+                                    + " is a canary version that was never promoted, and the rollback gives it to all subscribers"));
         }
         ConfigDraft draft = ConfigTypes.copy(old, ConfigDraft.newBuilder())
                 .setContent(context.secrets().open(attempt.stored, name, old).getContent())
@@ -77,7 +84,9 @@ final class Versions {
                 .setDescription(old.getDescription())
                 .build();
         EntryState before = replaceable(name, edit.expected());
-        return released(before, fromDraft(before, draft, ConfigCause.CONFIG_CAUSE_ROLLBACK).setFromVersion(old.getVersion()));
+        return released(
+                before,
+                fromDraft(before, draft, ConfigCause.CONFIG_CAUSE_ROLLBACK).setFromVersion(old.getVersion()));
     }
 
     Effect delete(Edit.Delete edit) {
@@ -95,9 +104,12 @@ final class Versions {
         Canaries.requireNoRelease(attempt, state);
         long canary = state.record().getGrayVersion();
         if (canary != 0) {
-            throw new StoreException(ErrorCode.GRAY_ACTIVE,
-                    "entry: " + name + " has an active canary release, version " + canary + " (expected: none; promote or abort it first)",
-                    Map.of("gray_version", String.valueOf(canary)), null);
+            throw new StoreException(
+                    ErrorCode.GRAY_ACTIVE,
+                    "entry: " + name + " has an active canary release, version " + canary
+                            + " (expected: none; promote or abort it first)",
+                    Map.of("gray_version", String.valueOf(canary)),
+                    null);
         }
         return state;
     }
@@ -111,26 +123,42 @@ final class Versions {
             return new Effect.None(before);
         } else if (release != null) {
             version.setRelease(release.getId()).setStages(release.getStages());
-            return canary(before, version, ConfigGrayRecord.newBuilder().setRelease(release.getId()).setDeletion(version.getDeleted()));
+            return canary(
+                    before,
+                    version,
+                    ConfigGrayRecord.newBuilder().setRelease(release.getId()).setDeletion(version.getDeleted()));
         }
         boolean becomesSecret = version.getSecret() && !before.record().getSecret();
         long young = version.getDeleted() ? 1 : context.expiry().oldestToKeep(attempt.stored, before);
-        return new Effect.Version(before, version.build(), null,
+        return new Effect.Version(
+                before,
+                version.build(),
+                null,
                 becomesSecret ? version.getVersion() : firstKept(before, version.getVersion(), young, Long.MAX_VALUE));
     }
 
     /** Makes a version the canary version. An abort could not undo a change of whether the entry is secret. */
     Effect canary(EntryState before, ConfigEntry.Builder version, ConfigGrayRecord.Builder canary) {
         long newest = before.record().getNewestVersion();
-        boolean converts = !version.getDeleted() && version.getSecret() != before.record().getSecret();
+        boolean converts =
+                !version.getDeleted() && version.getSecret() != before.record().getSecret();
         if (converts && !version.getSecret()) {
-            throw ConfigRequests.invalid("plain", "true", "false in a canary release; publish the entry as plain first");
+            throw ConfigRequests.invalid(
+                    "plain", "true", "false in a canary release; publish the entry as plain first");
         } else if (converts && newest != 0) {
-            throw ConfigRequests.invalid("secret", before.name().toString(), "an entry that is new or already secret; publish it as a secret first");
+            throw ConfigRequests.invalid(
+                    "secret",
+                    before.name().toString(),
+                    "an entry that is new or already secret; publish it as a secret first");
         }
         long number = version.getVersion();
-        return new Effect.Version(before, version.setGray(true).build(),
-                canary.setVersion(number).setAuthor(version.getAuthor()).setComment(version.getComment()).build(),
+        return new Effect.Version(
+                before,
+                version.setGray(true).build(),
+                canary.setVersion(number)
+                        .setAuthor(version.getAuthor())
+                        .setComment(version.getComment())
+                        .build(),
                 converts ? number : firstKept(before, number, 1, newest == 0 ? Long.MAX_VALUE : newest));
     }
 
@@ -151,9 +179,15 @@ final class Versions {
         }
         // A copy that was aborted here keeps its number when it is tried again.
         long last = before.record().getLastVersion();
-        boolean again = attempt.stored.findVersion(before.name(), last)
-                .filter(tried -> tried.getGray() && tried.getOrigin().equals(original.getOrigin())).isPresent();
-        next.setVersion(again ? last : Math.max(next.getVersion(), original.getOrigin().getVersion()))
+        boolean again = attempt.stored
+                .findVersion(before.name(), last)
+                .filter(tried -> tried.getGray() && tried.getOrigin().equals(original.getOrigin()))
+                .isPresent();
+        next.setVersion(
+                        again
+                                ? last
+                                : Math.max(
+                                        next.getVersion(), original.getOrigin().getVersion()))
                 .setOrigin(original.getOrigin())
                 .setAuthor(original.getAuthor())
                 .setComment(original.getComment());
@@ -163,7 +197,8 @@ final class Versions {
     /** Builds a version from a draft. Fails if the content is invalid. */
     ConfigEntry.Builder fromDraft(EntryState before, ConfigDraft draft, ConfigCause cause) {
         EntryName name = before.name();
-        // A rollback or a copy has content that applications have already run with. Its caller may not be allowed to read it.
+        // A rollback or a copy has content that applications have already run with. Its caller may not be allowed to
+        // read it.
         boolean restores = cause == ConfigCause.CONFIG_CAUSE_ROLLBACK || changes.has(Option.COPY);
         Consumer<String> warnings = restores ? _ -> {} : attempt.warnings::add;
         ConfigEntry.Builder next = next(before, cause)
@@ -173,7 +208,8 @@ final class Versions {
                 .setChecksum(sha256(draft.getContent()))
                 .setSizeBytes(draft.getContent().size())
                 .setSecret(secrets.admit(before, draft));
-        context.formats().assign(name, restores ? draft : DraftFormats.inherit(draft, before.current()), next, warnings);
+        context.formats()
+                .assign(name, restores ? draft : DraftFormats.inherit(draft, before.current()), next, warnings);
         DraftFormats.keepMetadata(draft, before.current(), next);
         ConfigEntry version = next.build();
         check(name, version, restores, restores || draft.getRestored(), warnings);
@@ -185,10 +221,15 @@ final class Versions {
         return next;
     }
 
-    private void check(EntryName name, ConfigEntry next, boolean restores, boolean wasStored, Consumer<String> warnings) {
+    private void check(
+            EntryName name, ConfigEntry next, boolean restores, boolean wasStored, Consumer<String> warnings) {
         context.validator().content(name, next, attempt::schema).ifPresent(difference -> {
             if (name.group().equals(SpringCompatibilityCheck.GROUP) && !restores) {
-                throw new StoreException(ErrorCode.SCHEMA_VIOLATED, "content of " + name + ": " + difference, Map.of("path", "", "reason", difference), null);
+                throw new StoreException(
+                        ErrorCode.SCHEMA_VIOLATED,
+                        "content of " + name + ": " + difference,
+                        Map.of("path", "", "reason", difference),
+                        null);
             }
             warnings.accept(name + ": " + difference);
         });
@@ -200,7 +241,9 @@ final class Versions {
         }
         ContentParser.warning(ConfigTypes.of(next), next.getContent())
                 .ifPresent(repeated -> warnings.accept(name + ": "
-                        + (next.getSecret() ? "a key is repeated or a line is ambiguous; " + SecretErrors.WITHHELD : repeated)));
+                        + (next.getSecret()
+                                ? "a key is repeated or a line is ambiguous; " + SecretErrors.WITHHELD
+                                : repeated)));
     }
 
     private boolean differs(EntryState before, ConfigEntry.Builder version) {
@@ -212,7 +255,9 @@ final class Versions {
                 || present.getGuessedType() != next.getGuessedType()
                 || !present.getLabelsMap().equals(next.getLabelsMap())
                 || !present.getDescription().equals(next.getDescription())
-                || !(next.getSecret() ? secrets.hasContent(before, next.getContent()) : present.getChecksum().equals(next.getChecksum()));
+                || !(next.getSecret()
+                        ? secrets.hasContent(before, next.getContent())
+                        : present.getChecksum().equals(next.getChecksum()));
     }
 
     /**
@@ -223,7 +268,9 @@ final class Versions {
      */
     private long firstKept(EntryState before, long next, long young, long spare) {
         ConfigPolicyRecord policy = context.view().policy(before.name());
-        int versions = policy == null || policy.getMaxVersions() == 0 ? Limits.CONFIG_VERSIONS_DEFAULT : policy.getMaxVersions();
+        int versions = policy == null || policy.getMaxVersions() == 0
+                ? Limits.CONFIG_VERSIONS_DEFAULT
+                : policy.getMaxVersions();
         long kept = Math.max(1, before.record().getFirstKept());
         VersionNumbers numbers = VersionNumbers.with(before, next);
         long wanted = Math.max(numbers.before(next, versions - 1), young);

@@ -1,23 +1,24 @@
 package dev.store.server.configuration.release;
 
-import java.util.ArrayList;
 import com.google.protobuf.ByteString;
-import dev.store.server.kernel.records.ConfigHeads;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigOutcome;
+import dev.store.api.v1.KeyValue;
+import dev.store.api.v1.ResponseHeader;
+import dev.store.api.v1.TxnOpResult;
+import dev.store.api.v1.TxnResult;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.StagedRelease;
+import dev.store.server.kernel.records.ConfigHeads;
+import java.util.ArrayList;
 import java.util.HashMap;
-import dev.store.api.v1.KeyValue;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import dev.store.raft.keyspace.RecordKey;
-import dev.store.raft.keyspace.RecordKind;
-import dev.store.api.v1.ResponseHeader;
-import dev.store.server.configuration.model.StagedRelease;
-import dev.store.api.v1.TxnOpResult;
-import dev.store.api.v1.TxnResult;
+
 /**
  * The result of a change set. All but its evaluation follows from the transaction's result, because an idempotent retry gets only that.
  *
@@ -25,7 +26,12 @@ import dev.store.api.v1.TxnResult;
  * @param release the id of the staged release that the write belongs to; 0 if none
  * @param evaluation null in a retry whose own attempt was refused
  */
-public record Written(ResponseHeader header, TxnResult result, List<Head> heads, long release, @Nullable Evaluation evaluation) {
+public record Written(
+        ResponseHeader header,
+        TxnResult result,
+        List<Head> heads,
+        long release,
+        @Nullable Evaluation evaluation) {
     /** The head record of an entry before and after the write. */
     record Head(ConfigKey key, ConfigRecord before, ConfigRecord after, boolean changed) {
         ConfigOutcome outcome() {
@@ -53,15 +59,22 @@ public record Written(ResponseHeader header, TxnResult result, List<Head> heads,
         long release = 0;
         for (TxnOpResult operation : result.getResultsList()) {
             if (operation.getPut().hasPrevious()) {
-                previous.put(operation.getPut().getPrevious().getKey(), operation.getPut().getPrevious().getValue());
+                previous.put(
+                        operation.getPut().getPrevious().getKey(),
+                        operation.getPut().getPrevious().getValue());
             }
             for (KeyValue read : operation.getRange().getEntriesList()) {
                 if (read.getKey().startsWith(StagedRelease.PREFIX)) {
                     release = RecordKey.number(read.getKey());
                 } else if (read.getKey().byteAt(0) == RecordKind.CONFIG.letter()) {
                     boolean changed = read.getModRevision() == header.getRevision();
-                    ByteString before = changed ? previous.getOrDefault(read.getKey(), ByteString.EMPTY) : read.getValue();
-                    heads.add(new Head(EntryName.of("", read.getKey()).toKey(), ConfigHeads.parse(before), ConfigHeads.parse(read.getValue()), changed));
+                    ByteString before =
+                            changed ? previous.getOrDefault(read.getKey(), ByteString.EMPTY) : read.getValue();
+                    heads.add(new Head(
+                            EntryName.of("", read.getKey()).toKey(),
+                            ConfigHeads.parse(before),
+                            ConfigHeads.parse(read.getValue()),
+                            changed));
                 }
             }
         }

@@ -22,7 +22,10 @@ record StorageUsage(long keys, long bytes) {
     static StorageUsage of(ByteString scopedKey, @Nullable KeyRecord present) {
         ByteString key = ScopedKey.key(scopedKey);
         byte kind = ScopedKey.area(scopedKey) == ScopedKey.RECORD_AREA ? key.byteAt(0) : 0;
-        if (present == null || kind == RecordKind.VERSION_FLOORS.letter() || kind == RecordKind.CONFIG_USE.letter() || outlivesInstances(kind, present)) {
+        if (present == null
+                || kind == RecordKind.VERSION_FLOORS.letter()
+                || kind == RecordKind.CONFIG_USE.letter()
+                || outlivesInstances(kind, present)) {
             return NONE;
         }
         if (kind == RecordKind.CONFIG_DELETED.letter()) {

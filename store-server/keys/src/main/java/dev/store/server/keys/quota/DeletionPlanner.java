@@ -62,7 +62,8 @@ final class DeletionPlanner {
                     3, RecordKind.INSTANCE, RecordKind.HEARTBEAT, RecordKind.CHECK, RecordKind.OVERRIDE),
             DeletionPlanner::services,
             planner -> planner.records(0, RecordKind.CHANGE_REQUEST, RecordKind.CHANGE_CONTENT),
-            planner -> planner.records(0, RecordKind.CONFIG_RELEASE, RecordKind.CONFIG_RELEASE_STEP, RecordKind.CONFIG_USE),
+            planner -> planner.records(
+                    0, RecordKind.CONFIG_RELEASE, RecordKind.CONFIG_RELEASE_STEP, RecordKind.CONFIG_USE),
             planner -> planner.records(
                     2, RecordKind.CONFIG, RecordKind.CONFIG_DELETED, RecordKind.CONFIG_GRAY, RecordKind.CONFIG_VERSION),
             planner -> planner.records(2, RecordKind.CONFIG_SCHEMA, RecordKind.CONFIG_POLICY),

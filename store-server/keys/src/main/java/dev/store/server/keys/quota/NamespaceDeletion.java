@@ -51,7 +51,7 @@ final class NamespaceDeletion {
             Map.entry(RecordKind.CONFIG_DELETED, "deleted_entries"),
             Map.entry(RecordKind.CONFIG_VERSION, "versions"),
             Map.entry(RecordKind.CONFIG_GRAY, "canary_releases"),
-Map.entry(RecordKind.CONFIG_RELEASE, "staged_releases"),
+            Map.entry(RecordKind.CONFIG_RELEASE, "staged_releases"),
             Map.entry(RecordKind.CONFIG_SCHEMA, "schemas"),
             Map.entry(RecordKind.CONFIG_POLICY, "retention_policies"),
             Map.entry(RecordKind.APPROVAL_RULE, "approval_rules"),

@@ -1,10 +1,10 @@
 package dev.store.server.regions.configuration;
 
-import dev.store.api.v1.ConfigRegionRelease;
 import com.google.common.collect.Sets;
 import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigOrigin;
+import dev.store.api.v1.ConfigRegionRelease;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.KnownCopy;
 import dev.store.api.v1.RegionExportResponse;
@@ -54,7 +54,7 @@ final class ConfigExporter implements CopiedData.Exporter {
 
     private final Deque<Difference> queue = new ArrayDeque<>();
     private final RegionReports reports;
-private long comparedAt = -1;
+    private long comparedAt = -1;
 
     ConfigExporter(ConfigContext context, Replica replica, String region, Caller caller, RegionSelection selection) {
         this.context = context;
@@ -62,7 +62,7 @@ private long comparedAt = -1;
         this.region = region;
         this.caller = caller;
         this.selection = selection;
-this.reports = new RegionReports(context, caller.namespace(), selection.getGroupsList());
+        this.reports = new RegionReports(context, caller.namespace(), selection.getGroupsList());
     }
 
     @Override
@@ -96,12 +96,12 @@ this.reports = new RegionReports(context, caller.namespace(), selection.getGroup
     public boolean compare() {
         long changedAt = context.view().groupRevisions().lastChange(caller.namespace(), selection.getGroupsList());
         if (changedAt == comparedAt) {
-return false;
-}
-GroupStates now = GroupStates.of(context.view(), caller.namespace(), selection.getGroupsList());
-if (now.promoting()) {
-return false;
-}
+            return false;
+        }
+        GroupStates now = GroupStates.of(context.view(), caller.namespace(), selection.getGroupsList());
+        if (now.promoting()) {
+            return false;
+        }
         comparedAt = changedAt;
         forget(entries, now.entries(), this::missing);
         forget(schemas, now.schemas(), name -> schema(name, ConfigSchema.getDefaultInstance()));
@@ -177,7 +177,8 @@ return false;
                         .setVersion(version.getVersion())
                         .setRevision(version.getRevision())
                         .setPublishedAtMs(version.getPublishedAtMs())
-                        .setPrincipal(version.getPrincipal()).setRelease(version.getRelease()));
+                        .setPrincipal(version.getPrincipal())
+                        .setRelease(version.getRelease()));
         // A canary version can be approved at a later step.
         version.getCanaryStepsList().stream()
                 .filter(ConfigCanaryStep::hasReview)
@@ -216,11 +217,11 @@ return false;
     }
 
     @Override
-public void noteReleases(String copy, Map<Long, ConfigRegionRelease> reported) {
-reports.note(copy, reported);
-}
+    public void noteReleases(String copy, Map<Long, ConfigRegionRelease> reported) {
+        reports.note(copy, reported);
+    }
 
-@Override
+    @Override
     public int size() {
         return entries.size() + schemas.size();
     }

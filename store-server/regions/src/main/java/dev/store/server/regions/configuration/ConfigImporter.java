@@ -1,12 +1,9 @@
 package dev.store.server.regions.configuration;
 
-import java.util.Collection;
-import dev.store.api.v1.ConfigRegionRelease;
-import dev.store.api.v1.ConfigRelease;
-import dev.store.api.Limits;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.protobuf.Message;
+import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
@@ -14,6 +11,8 @@ import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigOrigin;
+import dev.store.api.v1.ConfigRegionRelease;
+import dev.store.api.v1.ConfigRelease;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.KnownCopy;
 import dev.store.api.v1.RegionExportResponse;
@@ -25,6 +24,7 @@ import dev.store.server.kernel.quota.Quotas;
 import dev.store.server.regions.copy.CopiedData;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -52,7 +52,7 @@ final class ConfigImporter implements CopiedData.Importer {
     private final ConfigContext context;
     private final ImportFence fence;
     private final CopyRelease release;
-private final CopyTrials trials;
+    private final CopyTrials trials;
     private final String namespace;
 
     // The changes that are not released yet.
@@ -83,7 +83,7 @@ private final CopyTrials trials;
         this.fence = fence;
         this.namespace = fence.id().namespace();
         this.release = new CopyRelease(context, quotas, fence, reviewedGroups);
-this.trials = new CopyTrials(context, fence);
+        this.trials = new CopyTrials(context, fence);
     }
 
     @Override
@@ -178,8 +178,8 @@ this.trials = new CopyTrials(context, fence);
     /** Tries all groups together first, and then those that no publication ties to a held one. */
     private void release() {
         changed = false;
-trying = false;
-triedAt = GroupStates.revision(context.view());
+        trying = false;
+        triedAt = GroupStates.revision(context.view());
         Set<String> groups = pendingGroups();
         held = "";
         // A group that is being tried must not delay the others.
@@ -200,8 +200,10 @@ triedAt = GroupStates.revision(context.view());
         Map<Long, String> byWrite = new HashMap<>();
         entries.forEach((name, entry) -> {
             // The versions of a large staged release have several revisions.
-long write = entry.getOrigin().getRelease() != 0 ? -entry.getOrigin().getRelease() : entry.getOrigin().getRevision();
-String other = write == 0 ? null : byWrite.putIfAbsent(write, name.group());
+            long write = entry.getOrigin().getRelease() != 0
+                    ? -entry.getOrigin().getRelease()
+                    : entry.getOrigin().getRevision();
+            String other = write == 0 ? null : byWrite.putIfAbsent(write, name.group());
             Set<String> own = tied.getOrDefault(name.group(), Set.of());
             if (other != null && !own.contains(other)) {
                 Set<String> both = new TreeSet<>(Sets.union(own, tied.getOrDefault(other, Set.of())));
@@ -245,27 +247,38 @@ String other = write == 0 ? null : byWrite.putIfAbsent(write, name.group());
      * Writes what is due, and removes it from the maps. The versions of a failed trial stay, until the home replaces one of them or an
      * operator accepts them. Other entries of their groups go on meanwhile, so that a password can still be rotated.
      */
-    private boolean release(Set<String> groups, Map<EntryName, ConfigEntry> pending, Map<EntryName, ConfigSchema> pendingSchemas) {
+    private boolean release(
+            Set<String> groups, Map<EntryName, ConfigEntry> pending, Map<EntryName, ConfigSchema> pendingSchemas) {
         Set<EntryName> failed = new HashSet<>();
         boolean accepted = groups.stream().anyMatch(fence::isAccepted);
         for (CopyTrials.Trial trial : trials.of(pending)) {
             ConfigRelease local = trial.release().value();
-            List<ConfigEntry> tried = trial.versions().stream().map(pending::get).toList();
+            List<ConfigEntry> tried =
+                    trial.versions().stream().map(pending::get).toList();
             if (!trial.release().isFinished()) {
                 if (trial.current()) {
                     // The home learns of the end only when the versions are the newest ones here, or gone.
-                    report(tried, ConfigRelease.State.STATE_RUNNING, local.getStage() == 0 ? local.getStatus()
-                            : "stage " + local.getStage() + " of " + local.getStages().getStagesCount() + (local.getStatus().isEmpty() ? "" : ": " + local.getStatus()));
+                    report(
+                            tried,
+                            ConfigRelease.State.STATE_RUNNING,
+                            local.getStage() == 0
+                                    ? local.getStatus()
+                                    : "stage " + local.getStage() + " of "
+                                            + local.getStages().getStagesCount()
+                                            + (local.getStatus().isEmpty() ? "" : ": " + local.getStatus()));
                 } else if (trial.release().isUndecided()) {
                     trials.supersede(trial);
+report(trials.versions(trial), ConfigRelease.State.STATE_ABORTED, "newer versions arrived before it had passed");
                 }
                 trying = true;
                 return false;
             } else if (trial.hasFailed() && trial.current() && !accepted) {
                 failed.addAll(trial.versions());
                 report(tried, ConfigRelease.State.STATE_ABORTED, local.getStatus());
-                held = "group " + String.join(", ", groups) + " keeps its old versions, because release " + local.getId() + " failed here: " + local.getStatus()
-                        + "; release a fix in region " + fence.id().region() + ", or run \"store region resume " + fence.id().region() + " --accept\"";
+                held = "group " + String.join(", ", groups) + " keeps its old versions, because release "
+                        + local.getId() + " failed here: " + local.getStatus() + "; release a fix in region "
+                        + fence.id().region() + ", or run \"store region resume "
+                        + fence.id().region() + " --accept\"";
             }
         }
         Map<EntryName, ConfigEntry> due = Maps.filterKeys(pending, name -> !failed.contains(name));
@@ -284,8 +297,15 @@ String other = write == 0 ? null : byWrite.putIfAbsent(write, name.group());
     }
 
     private void report(Collection<ConfigEntry> versions, ConfigRelease.State state, String status) {
-        versions.stream().map(version -> version.getOrigin().getRelease()).filter(id -> id != 0)
-                .forEach(id -> reports.put(id, ConfigRegionRelease.newBuilder().setState(state).setStatus(status).build()));
+        versions.stream()
+                .map(version -> version.getOrigin().getRelease())
+                .filter(id -> id != 0)
+                .forEach(id -> reports.put(
+                        id,
+                        ConfigRegionRelease.newBuilder()
+                                .setState(state)
+                                .setStatus(status)
+                                .build()));
     }
 
     @Override

@@ -1,12 +1,5 @@
 package dev.store.server.regions.configuration;
 
-import dev.store.server.configuration.release.ChangeSet;
-import dev.store.server.configuration.release.ChangeSetWrite;
-import dev.store.server.configuration.release.ChangeSets;
-import dev.store.api.v1.ConfigStages;
-import dev.store.server.configuration.model.LocalRead;
-import org.jspecify.annotations.Nullable;
-import dev.store.server.configuration.release.Written;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigDraft;
@@ -15,17 +8,21 @@ import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigSource;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.ConfigStages;
 import dev.store.raft.Caller;
 import dev.store.raft.v1.CommandResult;
 import dev.store.server.configuration.content.schema.AttachedSchema;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
 import dev.store.server.configuration.model.EntryVersion;
+import dev.store.server.configuration.model.LocalRead;
+import dev.store.server.configuration.release.ChangeSet;
+import dev.store.server.configuration.release.ChangeSetWrite;
+import dev.store.server.configuration.release.ChangeSets;
 import dev.store.server.configuration.release.Clearance;
 import dev.store.server.configuration.release.ConfigContext;
 import dev.store.server.configuration.release.OptimisticTxnRunner;
+import dev.store.server.configuration.release.Written;
 import dev.store.server.configuration.release.plan.Planner;
 import dev.store.server.discovery.regions.ImportFence;
 import dev.store.server.kernel.quota.Quotas;
@@ -36,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes copied versions as a release: the planner validates the resulting state and orders the steps, as for {@code config apply}. It
@@ -45,24 +43,23 @@ import java.util.concurrent.CompletableFuture;
  */
 record CopyRelease(ConfigContext context, Quotas quotas, ImportFence fence, Set<String> reviewedGroups) {
 
-    
-
     /**
      * Skips what the copy already has, so it can be repeated after a failure.
      *
      * @param stages null to give the versions to all subscribers at once
      * @return whether it has started a staged release
      */
-    boolean write(Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSchema> schemas, @Nullable ConfigStages stages) {
+    boolean write(
+            Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSchema> schemas, @Nullable ConfigStages stages) {
         ConfigSource.Builder source = ConfigSource.newBuilder();
         List<ConfigPlanItem> items = new ArrayList<>();
         entries.forEach((name, entry) -> change(name, entry, source).ifPresent(items::add));
         schemas.forEach((name, schema) -> change(name, schema, source).ifPresent(items::add));
         if (items.isEmpty()) {
-return false;
+            return false;
         }
         Map<EntryName, ConfigEntry> originals = Map.copyOf(entries);
-Clearance clearance = new HomeReviews(originals, fence, reviewedGroups);
+        Clearance clearance = new HomeReviews(originals, fence, reviewedGroups);
         List<EntryName> names = items.stream()
                 .map(item -> EntryName.of(fence.id().namespace(), item.getKey()))
                 .toList();
@@ -76,18 +73,28 @@ Clearance clearance = new HomeReviews(originals, fence, reviewedGroups);
                                 .toList())
                 .join());
         boolean force = names.stream().allMatch(name -> HomeReviews.isOverridden(fence, name));
-        ConfigPlanRequest options =
-                ConfigPlanRequest.newBuilder().setOverride(true).setForce(force).setStaged(stages != null).build();
+        ConfigPlanRequest options = ConfigPlanRequest.newBuilder()
+                .setOverride(true)
+                .setForce(force)
+                .setStaged(stages != null)
+                .build();
         Caller job = fence.id().job();
-        List<ConfigApplyRequest.Builder> steps = new Planner(context, quotas, job, options, List.of(source.build())).steps(items, changes -> changes.copying(originals));
+        List<ConfigApplyRequest.Builder> steps = new Planner(context, quotas, job, options, List.of(source.build()))
+                .steps(items, changes -> changes.copying(originals));
         long release = 0;
         for (int i = 0; i < steps.size(); i++) {
             ConfigApplyRequest.Builder step = steps.get(i).setForce(force);
             if (stages != null) {
-                step.getReleaseBuilder().setRelease(release).setStep(i).setSteps(steps.size()).setStages(stages);
+                step.getReleaseBuilder()
+                        .setRelease(release)
+                        .setStep(i)
+                        .setSteps(steps.size())
+                        .setStages(stages);
             }
             ChangeSet changes = ChangeSets.apply(job.namespace(), step.build()).copying(originals);
-            Written written = context.txnRunner().run(job, fenced(new ChangeSetWrite(context, job, changes, clearance))).join();
+            Written written = context.txnRunner()
+                    .run(job, fenced(new ChangeSetWrite(context, job, changes, clearance)))
+                    .join();
             fence.awaitViews(written.header().getRevision());
             release = written.release();
         }
@@ -144,7 +151,9 @@ Clearance clearance = new HomeReviews(originals, fence, reviewedGroups);
             @Override
             public CompletableFuture<OptimisticTxnRunner.Plan<Written>> plan(long revision) {
                 fence.requireHeld();
-                return write.plan(revision).thenApply(plan -> OptimisticTxnRunner.Plan.of(fence.guard(Objects.requireNonNull(plan.command()))));
+                return write.plan(revision)
+                        .thenApply(plan ->
+                                OptimisticTxnRunner.Plan.of(fence.guard(Objects.requireNonNull(plan.command()))));
             }
 
             @Override

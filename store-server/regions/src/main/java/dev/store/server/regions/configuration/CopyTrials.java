@@ -1,24 +1,26 @@
 package dev.store.server.regions.configuration;
 
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import dev.store.server.configuration.release.ConfigContext;
+import dev.store.server.configuration.model.EntryVersion;
+import java.util.stream.Stream;
 import dev.store.api.v1.ConfigEntry;
-import dev.store.server.configuration.model.ConfigKeyspaceReader;
+import dev.store.api.v1.ConfigRelease.State;
 import dev.store.api.v1.ConfigStages;
+import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
-import java.util.function.Function;
-import dev.store.server.discovery.regions.ImportFence;
-import java.util.List;
 import dev.store.server.configuration.model.LocalRead;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import dev.store.server.configuration.release.staged.ReleaseRecords;
-import java.util.Set;
 import dev.store.server.configuration.model.StagedRelease;
-import dev.store.api.v1.ConfigRelease.State;
+import dev.store.server.configuration.release.ConfigContext;
+import dev.store.server.configuration.release.staged.ReleaseRecords;
+import dev.store.server.discovery.regions.ImportFence;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tries the staged releases of a home on this region's own instances, and reports the outcome. It keeps no state of its own: the last
@@ -50,12 +52,22 @@ record CopyTrials(ConfigContext context, ImportFence fence) {
     }
 
     private Trial trial(ConfigKeyspaceReader stored, StagedRelease release, Map<EntryName, ConfigEntry> pending) {
-        List<EntryName> names = stored.changes(release).stream().filter(change -> !change.hasSchema())
-                .map(change -> EntryName.of(release.namespace(), change.getKey())).toList();
+        List<EntryName> names = stored.changes(release).stream()
+                .filter(change -> !change.hasSchema())
+                .map(change -> EntryName.of(release.namespace(), change.getKey()))
+                .toList();
         Set<EntryName> same = names.stream()
-                .filter(name -> pending.containsKey(name) && last(stored, name).filter(tried -> tried.getOrigin().equals(pending.get(name).getOrigin())).isPresent())
+                .filter(name -> pending.containsKey(name)
+                        && last(stored, name)
+                                .filter(tried -> tried.getOrigin()
+                                        .equals(pending.get(name).getOrigin()))
+                                .isPresent())
                 .collect(Collectors.toSet());
-        return new Trial(release, same, same.size() == names.size() && release.value().getAppliedSteps() == release.value().getSteps());
+        return new Trial(
+                release,
+                same,
+                same.size() == names.size()
+                        && release.value().getAppliedSteps() == release.value().getSteps());
     }
 
     private static Optional<ConfigEntry> last(ConfigKeyspaceReader stored, EntryName name) {
@@ -69,10 +81,14 @@ record CopyTrials(ConfigContext context, ImportFence fence) {
     @Nullable
     ConfigStages stages(Map<EntryName, ConfigEntry> pending) {
         return pending.entrySet().stream()
-                .filter(next -> next.getValue().hasStages() && !fence.isAccepted(next.getKey().group()) && hasEntries(next.getKey().wholeGroup()))
+                .filter(next -> next.getValue().hasStages()
+                        && !fence.isAccepted(next.getKey().group())
+                        && hasEntries(next.getKey().wholeGroup()))
                 .filter(next -> !isCopied(next.getKey(), next.getValue()))
                 .map(Map.Entry::getValue)
-                .max(Comparator.comparing((ConfigEntry version) -> version.getStages().getStagesCount() > 0).thenComparingLong(version -> version.getOrigin().getRevision()))
+                .max(Comparator.comparing(
+                                (ConfigEntry version) -> version.getStages().getStagesCount() > 0)
+                        .thenComparingLong(version -> version.getOrigin().getRevision()))
                 .map(version -> version.getStages().toBuilder().clearGated().build())
                 .orElse(null);
     }
@@ -85,15 +101,27 @@ record CopyTrials(ConfigContext context, ImportFence fence) {
     private boolean isCopied(EntryName name, ConfigEntry version) {
         EntryState state = context.view().entry(name);
         ConfigEntry current = state == null ? null : state.current();
-        return version.getDeleted() ? current == null : current != null && current.getOrigin().equals(version.getOrigin());
+        return version.getDeleted()
+                ? current == null
+                : current != null && current.getOrigin().equals(version.getOrigin());
+    }
+
+    /** The versions that an unfinished trial holds, without their content. */
+    List<ConfigEntry> versions(Trial trial) {
+        return context.view().entriesOf(trial.release().id()).stream().flatMap(state -> Stream.ofNullable(state.canary())).map(EntryVersion::entry).toList();
     }
 
     /** Ends a trial whose versions the home has replaced. It blocks. */
     void supersede(Trial trial) {
-        var _ = new ReleaseRecords(context).abort(trial.release().id(), "region " + fence.id().region() + " has newer versions").join();
+        var _ = new ReleaseRecords(context)
+                .abort(trial.release().id(), "region " + fence.id().region() + " has newer versions")
+                .join();
     }
 
     private <T> T read(Function<ConfigKeyspaceReader, T> read) {
-        return context.records().reads().large(LocalRead.at(context.records().reached()), view -> read.apply(new ConfigKeyspaceReader(view))).join();
+        return context.records()
+                .reads()
+                .large(LocalRead.at(context.records().reached()), view -> read.apply(new ConfigKeyspaceReader(view)))
+                .join();
     }
 }

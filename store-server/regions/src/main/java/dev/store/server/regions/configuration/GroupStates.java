@@ -1,21 +1,21 @@
 package dev.store.server.regions.configuration;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.Collections;
-import dev.store.api.v1.ConfigRelease;
-import dev.store.server.configuration.model.StagedRelease;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigRelease;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.KnownCopy;
 import dev.store.server.configuration.model.ConfigView;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryVersion;
+import dev.store.server.configuration.model.StagedRelease;
 import dev.store.server.kernel.subscription.Checksums;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * The newest versions and the schemas of some groups at one revision. Canary versions are not among them, so they never leave their region.
@@ -28,10 +28,13 @@ record GroupStates(Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSch
         Map<EntryName, ConfigEntry> entries = new LinkedHashMap<>();
         Map<EntryName, ConfigSchema> schemas = new LinkedHashMap<>();
         AtomicBoolean promoting = new AtomicBoolean();
-view.withStableState(at -> {
-promoting.set(view.releases().in(namespace).stream().map(StagedRelease::value).anyMatch(release ->
-release.getState() == ConfigRelease.State.STATE_PROMOTING && release.getEndedSteps() > 0 && !Collections.disjoint(release.getGroupsList(), groups)));
-for (String group : groups) {
+        view.withStableState(at -> {
+            promoting.set(view.releases().in(namespace).stream()
+                    .map(StagedRelease::value)
+                    .anyMatch(release -> release.getState() == ConfigRelease.State.STATE_PROMOTING
+                            && release.getEndedSteps() > 0
+                            && !Collections.disjoint(release.getGroupsList(), groups)));
+            for (String group : groups) {
                 EntryName start = new EntryName(namespace, group, "");
                 EntryName end = new EntryName(namespace, group + "\0", "");
                 view.entriesAfter(start, true).headMap(end).forEach((name, state) -> {

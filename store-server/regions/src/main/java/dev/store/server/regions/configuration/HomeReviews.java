@@ -42,5 +42,5 @@ record HomeReviews(Map<EntryName, ConfigEntry> originals, ImportFence fence, Set
                     ConfigReview.newBuilder().setOverrideReason(reason).build(), null);
         }
         return override;
-}
+    }
 }

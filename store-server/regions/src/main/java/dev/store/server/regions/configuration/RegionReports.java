@@ -1,20 +1,21 @@
 package dev.store.server.regions.configuration;
 
-import java.util.Collections;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import dev.store.server.configuration.release.ConfigContext;
+import com.google.common.collect.Lists;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.ConfigRegionRelease;
 import dev.store.api.v1.ConfigRelease;
 import dev.store.server.configuration.model.ConfigRequests;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.GrpcErrors;
-import java.util.List;
-import com.google.common.collect.Lists;
-import java.util.Map;
-import dev.store.server.discovery.regions.RegionNames;
-import dev.store.server.configuration.release.staged.ReleaseRecords;
 import dev.store.server.configuration.model.StagedRelease;
+import dev.store.server.configuration.release.ConfigContext;
+import dev.store.server.configuration.release.staged.ReleaseRecords;
+import dev.store.server.discovery.regions.RegionNames;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
 /** Records in this cluster's staged releases how they fare in one region that copies their groups. One export stream uses it. */
 final class RegionReports {
     /** More regions than any deployment has. A reader of a group can claim any name. */
@@ -48,20 +49,27 @@ final class RegionReports {
             unwritten.putAll(reports);
         }
         for (StagedRelease release : context.view().releases().in(namespace)) {
-            if (isCopied(release) && index(release.value(), region) < 0 && release.value().getRegionsCount() < MAX_REGIONS) {
+            if (isCopied(release)
+                    && index(release.value(), region) < 0
+                    && release.value().getRegionsCount() < MAX_REGIONS) {
                 unwritten.putIfAbsent(release.value().getId(), ConfigRegionRelease.getDefaultInstance());
             }
         }
         if (writing.isDone() && !unwritten.isEmpty()) {
             writing = CompletableFuture.allOf(Map.copyOf(unwritten).entrySet().stream()
-                    .map(report -> write(region, report.getKey(), report.getValue())).toArray(CompletableFuture<?>[]::new));
+                    .map(report -> write(region, report.getKey(), report.getValue()))
+                    .toArray(CompletableFuture<?>[]::new));
         }
     }
 
     private CompletableFuture<?> write(String region, long id, ConfigRegionRelease report) {
         ConfigRegionRelease stored = ConfigRegionRelease.newBuilder()
-                .setRegion(region).setStateValue(report.getStateValue()).setStatus(ConfigRequests.sanitize(report.getStatus())).build();
-        return new ReleaseRecords(context).update(new StagedRelease.Id(namespace, id), release -> with(release, stored))
+                .setRegion(region)
+                .setStateValue(report.getStateValue())
+                .setStatus(ConfigRequests.sanitize(report.getStatus()))
+                .build();
+        return new ReleaseRecords(context)
+                .update(new StagedRelease.Id(namespace, id), release -> with(release, stored))
                 .whenComplete((release, failure) -> {
                     if (failure == null || GrpcErrors.fromGrpc(failure).code() == ErrorCode.GRAY_NOT_FOUND) {
                         unwritten.remove(id, report);
@@ -85,6 +93,7 @@ final class RegionReports {
     }
 
     private static int index(ConfigRelease release, String region) {
-        return Lists.transform(release.getRegionsList(), ConfigRegionRelease::getRegion).indexOf(region);
+        return Lists.transform(release.getRegionsList(), ConfigRegionRelease::getRegion)
+                .indexOf(region);
     }
 }

@@ -1,7 +1,6 @@
 package dev.store.server.regions.copy;
 
 import dev.store.api.v1.ConfigRegionRelease;
-import java.util.Map;
 import dev.store.api.v1.CopyDifferences;
 import dev.store.api.v1.KnownCopy;
 import dev.store.api.v1.RegionDescribeResponse;
@@ -12,6 +11,7 @@ import dev.store.server.discovery.regions.ImportFence;
 import dev.store.server.discovery.regions.ImportId;
 import dev.store.server.kernel.records.Records;
 import java.util.List;
+import java.util.Map;
 
 /** One {@linkplain ImportId.Part part} of an import, as the service that owns such data provides it. All methods may block. */
 public interface CopiedData {

@@ -1,7 +1,5 @@
 package dev.store.server.configuration.release.plan;
 
-import dev.store.server.configuration.release.Effect;
-import dev.store.server.configuration.release.Evaluation;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -15,6 +13,8 @@ import dev.store.api.v1.ConfigPlanItem.Action;
 import dev.store.api.v1.ConfigPlanStep;
 import dev.store.api.v1.TxnOp;
 import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.release.Effect;
+import dev.store.server.configuration.release.Evaluation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -104,12 +104,19 @@ final class PlanOrder {
     /** No subscriber sees the steps of a staged release, so only its schemas must come first. It is approved as a whole. */
     PlanOrder divideStaged() {
         boolean reviewed = changes.stream().anyMatch(change -> change.needsApproval);
-        changes.stream().sorted(Comparator.comparing(change -> !change.item.getSchema())).forEach(change -> add(List.of(change), reviewed));
+        changes.stream()
+                .sorted(Comparator.comparing(change -> !change.item.getSchema()))
+                .forEach(change -> add(List.of(change), reviewed));
         int limit = reviewed ? 1 : Limits.CONFIG_STAGED_STEPS;
         if (steps.size() > limit) {
-            throw new StoreException(ErrorCode.TOO_LARGE, "a staged release" + (reviewed ? " that needs approval" : "") + " has at most "
-                    + limit * Limits.CONFIG_STEP_CHANGES + " changes and " + (long) limit * PlanSteps.REQUEST_BYTES + " bytes, and this plan has "
-                    + changes.size() + " and " + changes.stream().mapToLong(change -> change.bytes).sum() + "; release a part at a time with --group");
+            throw new StoreException(
+                    ErrorCode.TOO_LARGE,
+                    "a staged release" + (reviewed ? " that needs approval" : "") + " has at most "
+                            + limit * Limits.CONFIG_STEP_CHANGES + " changes and "
+                            + (long) limit * PlanSteps.REQUEST_BYTES + " bytes, and this plan has "
+                            + changes.size() + " and "
+                            + changes.stream().mapToLong(change -> change.bytes).sum()
+                            + "; release a part at a time with --group");
         }
         return this;
     }
@@ -205,9 +212,13 @@ final class PlanOrder {
         List<List<TxnOp>> transactions = new ArrayList<>();
         steps.forEach(step -> transactions.add(new ArrayList<>()));
         Map<List<Object>, Integer> stepOf = new HashMap<>();
-        ofItems.stream().filter(Objects::nonNull).forEach(change -> stepOf.put(List.of(change.name, change.item.getSchema()), change.step));
+        ofItems.stream()
+                .filter(Objects::nonNull)
+                .forEach(change -> stepOf.put(List.of(change.name, change.item.getSchema()), change.step));
         for (Effect effect : evaluation.effects()) {
-            transactions.get(stepOf.getOrDefault(List.of(effect.name(), effect instanceof Effect.Schema), 0)).addAll(evaluation.operations(effect));
+            transactions
+                    .get(stepOf.getOrDefault(List.of(effect.name(), effect instanceof Effect.Schema), 0))
+                    .addAll(evaluation.operations(effect));
         }
         return transactions;
     }

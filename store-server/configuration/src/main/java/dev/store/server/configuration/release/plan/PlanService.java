@@ -1,17 +1,15 @@
 package dev.store.server.configuration.release.plan;
 
-import dev.store.server.configuration.model.LocalRead;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigPlanResponse;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.HeapScale;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.ConfigRequests;
+import dev.store.server.configuration.model.LocalRead;
 import dev.store.server.configuration.release.ConfigContext;
 import dev.store.server.kernel.quota.Quotas;
 import dev.store.server.kernel.read.BulkReads;
@@ -28,8 +26,6 @@ import java.util.concurrent.TimeUnit;
 public final class PlanService implements AutoCloseable {
     /** A call waits this long for the planner, which is well within a client's share of its timeout for one member. */
     private static final long WAIT_MILLIS = 1_000;
-
-    
 
     private final ConfigContext context;
     private final Quotas quotas;
@@ -99,7 +95,10 @@ public final class PlanService implements AutoCloseable {
                     ErrorCode.VERSION_CONFLICT, "the namespace has changed while the plan was read; plan again");
         }
         return bulk.compute(
-                ReadPool::work, caller, LocalRead.NOW, view -> plan.page(request.getOffset(), new ConfigKeyspaceReader(view)));
+                ReadPool::work,
+                caller,
+                LocalRead.NOW,
+                view -> plan.page(request.getOffset(), new ConfigKeyspaceReader(view)));
     }
 
     /** Forgets the sources of clients that are gone. Call it periodically. */

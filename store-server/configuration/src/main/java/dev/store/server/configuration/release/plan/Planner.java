@@ -1,12 +1,5 @@
 package dev.store.server.configuration.release.plan;
 
-import dev.store.server.configuration.release.ChangeSet;
-import dev.store.server.configuration.release.ChangeSets;
-import dev.store.raft.v1.ConfigRecord;
-import dev.store.server.configuration.release.Evaluation;
-import dev.store.server.configuration.model.LocalRead;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
 import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -15,32 +8,34 @@ import dev.store.api.plan.PlanSource;
 import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigDraft;
-import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigPlanRequest.Mode;
 import dev.store.api.v1.ConfigPlanResponse;
-import dev.store.api.v1.ConfigPlanStep;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigSource;
-import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
-import dev.store.api.v1.TxnOp;
 import dev.store.raft.Caller;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.KeyspaceView;
-import dev.store.server.configuration.content.reference.ReferenceCheck;
+import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.ConfigPermissions;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.LocalRead;
+import dev.store.server.configuration.release.ChangeSet;
+import dev.store.server.configuration.release.ChangeSets;
 import dev.store.server.configuration.release.ConfigContext;
+import dev.store.server.configuration.release.Evaluation;
 import dev.store.server.kernel.quota.Quotas;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Makes one plan: it compares, validates the resulting state as a single release, and orders the changes. It blocks. */
@@ -103,10 +98,10 @@ public final class Planner {
     }
 
     MadePlan plan() {
-if (options.getStaged()) {
-context.requireStagedReleases();
-summary.setStaged(true);
-}
+        if (options.getStaged()) {
+            context.requireStagedReleases();
+            summary.setStaged(true);
+        }
         long revision =
                 context.records().fresh(ReadOptions.getDefaultInstance()).join();
         PlanComparison comparison;
@@ -135,7 +130,8 @@ summary.setStaged(true);
     }
 
     private List<ConfigPlanItem> ordered(List<ConfigPlanItem> items, long revision, UnaryOperator<ChangeSet> form) {
-        ConfigApplyRequest.Builder all = PlanSteps.requests(source, items, 1).get(0)
+        ConfigApplyRequest.Builder all = PlanSteps.requests(source, items, 1)
+                .get(0)
                 .setForce(options.getForce())
                 .addAllAllow(options.getAllowList())
                 .setAllowUnresolved(options.getAllowUnresolved());
@@ -146,18 +142,30 @@ summary.setStaged(true);
         try (KeyspaceView view = open(revision)) {
             // The entries of a release that already has this plan cannot be changed again.
             Evaluation evaluation = validates && !findRelease(items, new ConfigKeyspaceReader(view))
-                    ? Evaluation.of(context, caller, form.apply(ChangeSets.plan(caller.namespace(), all.build())), view, revision)
+                    ? Evaluation.of(
+                            context,
+                            caller,
+                            form.apply(ChangeSets.plan(caller.namespace(), all.build())),
+                            view,
+                            revision)
                     : null;
             Predicate<EntryName> ruled = options.getRequest() || options.getOverride() || summary.getRelease() != 0
                     ? name -> options.getRequest() && summary.getRelease() == 0
                     : context.approvalRules(view, caller.namespace())::covers;
-            Function<Boolean, PlanOrder> orders = deletionsFirst -> new PlanOrder(caller.namespace(), source, items, ruled, deletionsFirst);
+            Function<Boolean, PlanOrder> orders =
+                    deletionsFirst -> new PlanOrder(caller.namespace(), source, items, ruled, deletionsFirst);
             PlanOrder order;
             if (options.getStaged()) {
                 order = orders.apply(false).divideStaged();
             } else {
-                Prerequisites prerequisites = evaluation == null ? null : new Prerequisites(
-                        context.view(), new ConfigKeyspaceReader(view), evaluation.referenceCheck(), source, evaluation.versions());
+                Prerequisites prerequisites = evaluation == null
+                        ? null
+                        : new Prerequisites(
+                                context.view(),
+                                new ConfigKeyspaceReader(view),
+                                evaluation.referenceCheck(),
+                                source,
+                                evaluation.versions());
                 boolean force = options.getForce() || options.getAllowList().contains(Harm.BROKEN_REFERENCES.id());
                 order = orders.apply(false).divide(prerequisites, force);
                 if (evaluation != null && lackOfRoom(order, evaluation, view).isPresent()) {
@@ -178,15 +186,22 @@ summary.setStaged(true);
 
     /** Looks for the unfinished release that has this plan. The plan's id does not cover secrets, so these are compared where the caller may. */
     private boolean findRelease(List<ConfigPlanItem> items, ConfigKeyspaceReader stored) {
-        boolean same = options.getStaged() && items.stream().filter(item -> item.getDraft().getSecret()).allMatch(item -> {
-            EntryName name = EntryName.of(caller.namespace(), item.getKey());
-            ConfigDraft draft = source.draft(name.toString());
-            long canary = stored.find(name).map(ConfigRecord::getGrayVersion).orElse(0L);
-            return draft == null || canary == 0 || !context.secrets().mayReveal(caller, name)
-                    || context.secrets().hasContent(name, stored.sealedContent(name, canary), draft.getContent());
-        });
+        boolean same = options.getStaged()
+                && items.stream().filter(item -> item.getDraft().getSecret()).allMatch(item -> {
+                    EntryName name = EntryName.of(caller.namespace(), item.getKey());
+                    ConfigDraft draft = source.draft(name.toString());
+                    long canary =
+                            stored.find(name).map(ConfigRecord::getGrayVersion).orElse(0L);
+                    return draft == null
+                            || canary == 0
+                            || !context.secrets().mayReveal(caller, name)
+                            || context.secrets()
+                                    .hasContent(name, stored.sealedContent(name, canary), draft.getContent());
+                });
         context.view().releases().in(caller.namespace()).stream()
-                .filter(release -> same && !summary.getPlanId().isEmpty() && release.value().getPlanId().equals(summary.getPlanId()))
+                .filter(release -> same
+                        && !summary.getPlanId().isEmpty()
+                        && release.value().getPlanId().equals(summary.getPlanId()))
                 .forEach(release -> summary.setRelease(release.value().getId()));
         return summary.getRelease() != 0;
     }
@@ -223,9 +238,6 @@ summary.setStaged(true);
     }
 
     private KeyspaceView open(long revision) {
-        return context.records()
-                .reads()
-                .open(LocalRead.at(revision))
-                .join();
+        return context.records().reads().open(LocalRead.at(revision)).join();
     }
 }

@@ -1,26 +1,22 @@
 package dev.store.server.configuration.release.review;
 
-import dev.store.server.configuration.release.ChangeSetWrite;
-import dev.store.server.configuration.release.Evaluation;
-import dev.store.server.configuration.release.Written;
 import com.google.protobuf.ByteString;
 import dev.store.api.configuration.Harm;
 import dev.store.api.v1.ChangeRequest;
-import dev.store.api.v1.ConfigOutcome;
 import dev.store.api.v1.ConfigReview;
 import dev.store.api.v1.ReviewDecisionRequest;
 import dev.store.api.v1.ReviewDecisionResponse;
-import dev.store.api.v1.TxnOpResult;
-import dev.store.api.v1.TxnResult;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.v1.CommandResult;
-import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.release.ChangeSetWrite;
 import dev.store.server.configuration.release.Clearance;
+import dev.store.server.configuration.release.Evaluation;
 import dev.store.server.configuration.release.HarmCheck;
 import dev.store.server.configuration.release.OptimisticTxnRunner.Change;
 import dev.store.server.configuration.release.OptimisticTxnRunner.Plan;
+import dev.store.server.configuration.release.Written;
 import dev.store.server.kernel.records.RecordCommand;
 import dev.store.server.kernel.records.RecordCreator;
 import java.util.List;
@@ -116,18 +112,30 @@ final class Approval implements Change<ReviewDecisionResponse>, Clearance {
     public void committed(long revision) {
         RequestedWrite write = Objects.requireNonNull(attempt).requested();
         if (write.isAdministrative()) {
-            context.config().authorizer().recordAdminAction(caller, write.changes().method().getFullMethodName(), write.changes().requestIn(caller.namespace()), revision);
+            context.config()
+                    .authorizer()
+                    .recordAdminAction(
+                            caller,
+                            write.changes().method().getFullMethodName(),
+                            write.changes().requestIn(caller.namespace()),
+                            revision);
         }
     }
 
     @Override
     public ReviewDecisionResponse response(CommandResult result) {
         Attempt made = attempt;
-        Written written = made == null ? Written.of(context.header(result.getRevision()), result.getTxn(), null) : made.write().response(result);
+        Written written = made == null
+                ? Written.of(context.header(result.getRevision()), result.getTxn(), null)
+                : made.write().response(result);
         ReviewDecisionResponse.Builder response = ReviewDecisionResponse.newBuilder();
         Evaluation evaluation = written.evaluation();
         if (made != null && evaluation != null) {
-            response.addAllWarnings(made.requested().change().hasApply() ? evaluation.warnings() : evaluation.referenceWarnings()).addAllWarnings(made.unseen());
+            response.addAllWarnings(
+                            made.requested().change().hasApply()
+                                    ? evaluation.warnings()
+                                    : evaluation.referenceWarnings())
+                    .addAllWarnings(made.unseen());
         }
         return response.setHeader(written.header())
                 .setRequest(StoredRequest.lastReadBy(caller.namespace(), result).toProto())

@@ -4,7 +4,6 @@ import dev.store.api.v1.ReviewTarget;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.StaleRequests;
 import java.util.Collections;
 import java.util.List;

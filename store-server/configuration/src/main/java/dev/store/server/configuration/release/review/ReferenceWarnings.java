@@ -1,15 +1,11 @@
 package dev.store.server.configuration.release.review;
 
-import dev.store.raft.v1.ConfigRecord;
-import dev.store.server.configuration.release.Edit;
-import java.util.Objects;
-import dev.store.api.v1.ConfigDeletion;
 import dev.store.api.v1.ConfigEntry;
-import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ReviewRule;
 import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.content.reference.ReferenceCheck;
 import dev.store.server.configuration.content.reference.ReferenceGraph;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
@@ -19,6 +15,7 @@ import dev.store.server.configuration.model.Reference;
 import dev.store.server.configuration.model.StoredHead;
 import dev.store.server.configuration.release.ApprovalRules;
 import dev.store.server.configuration.release.ConfigContext;
+import dev.store.server.configuration.release.Edit;
 import dev.store.server.configuration.release.ReferenceAudit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -27,6 +24,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -148,7 +146,11 @@ final class ReferenceWarnings {
                 .filter(name -> rules.covers(name) && !rules.follows(name))
                 .flatMap(name -> {
                     List<Reference> before = mayRead(name) ? check.references(name, other -> null) : List.of();
-                    boolean secret = Objects.requireNonNull(proposed.get(name)).getSecret() || new ConfigKeyspaceReader(view).find(name).filter(ConfigRecord::getSecret).isPresent();
+                    boolean secret = Objects.requireNonNull(proposed.get(name)).getSecret()
+                            || new ConfigKeyspaceReader(view)
+                                    .find(name)
+                                    .filter(ConfigRecord::getSecret)
+                                    .isPresent();
                     return check.references(name, proposed::get).stream()
                             // Comparing would tell the caller what a stored secret contains.
                             .filter(reference ->
@@ -176,9 +178,11 @@ final class ReferenceWarnings {
         ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
         Map<EntryName, ConfigEntry> proposed = new TreeMap<>();
         for (Edit edit : write.edits()) {
-RequestedWrite.proposed(stored, edit).filter(next -> context.secrets().canOpen(stored, edit.name(), next))
-.ifPresent(next -> proposed.put(edit.name(), context.secrets().open(stored, edit.name(), next)));
-}
+            RequestedWrite.proposed(stored, edit)
+                    .filter(next -> context.secrets().canOpen(stored, edit.name(), next))
+                    .ifPresent(
+                            next -> proposed.put(edit.name(), context.secrets().open(stored, edit.name(), next)));
+        }
         return proposed;
     }
 

@@ -25,7 +25,8 @@ record RequestContents(Secrets secrets) {
     /** The write of an open request. It may have secret content, which must not reach a caller unchecked. */
     RequestedWrite read(KeyspaceView view, StoredRequest request) {
         ChangeContentRecord record = stored(view, request);
-        return RequestedWrite.of(request.namespace(), 
+        return RequestedWrite.of(
+                request.namespace(),
                 record.hasSealed()
                         ? StoredRequest.parse(
                                 ReviewChange.parser(),

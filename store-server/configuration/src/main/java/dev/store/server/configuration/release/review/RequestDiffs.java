@@ -9,12 +9,9 @@ import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrayRule;
-import dev.store.api.v1.ConfigSetRetentionRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
-import dev.store.api.v1.ReviewChange;
 import dev.store.api.v1.ReviewDiff;
 import dev.store.api.v1.ReviewGrpc;
-import dev.store.api.v1.ReviewTarget;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
@@ -27,7 +24,6 @@ import dev.store.server.configuration.content.format.LineDiff;
 import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.EntryName;
-import dev.store.server.configuration.model.StaleRequests;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -128,7 +124,8 @@ final class RequestDiffs {
             diff.addDetails("Rolls back to version " + next.getVersion() + ".");
         } else if (edit instanceof Edit.EndCanary) {
             diff.addDetails("Promotes canary version " + next.getVersion() + " to all instances.");
-        } else if (edit instanceof Edit.Canary(_, ConfigStartGrayRequest start)) {
+        } else if (edit instanceof Edit.Canary canary) {
+ConfigStartGrayRequest start = canary.request();
             String audience =
                     start.hasRule() ? instances(start.getRule()) : "the instances of the active canary release";
             diff.addDetails((start.hasDraft()

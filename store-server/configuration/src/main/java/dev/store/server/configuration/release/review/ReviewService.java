@@ -25,7 +25,6 @@ import dev.store.server.configuration.model.ConfigPermissions;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.release.ConfigContext;
-import dev.store.server.configuration.release.ConfigWrites;
 import dev.store.server.configuration.release.OptimisticTxnRunner;
 import dev.store.server.configuration.release.StoredRules;
 import dev.store.server.kernel.auth.Authorizer;
@@ -67,11 +66,8 @@ public final class ReviewService implements BindableService {
     private final ReviewContext context;
 
     public ReviewService(ConfigContext config) {
-        this.context = new ReviewContext(
-                config,
-                
-                new Reviewers(config.authorizer()),
-                new RequestContents(config.secrets()));
+        this.context =
+                new ReviewContext(config, new Reviewers(config.authorizer()), new RequestContents(config.secrets()));
     }
 
     @Override
@@ -114,7 +110,11 @@ public final class ReviewService implements BindableService {
     private CompletableFuture<ReviewSubmitResponse> submit(Caller caller, ReviewSubmitRequest request) {
         return runner().run(
                         caller,
-                        new Submission(context, caller, RequestedWrite.of(caller.namespace(), request.getChange()), request.getReplace()));
+                        new Submission(
+                                context,
+                                caller,
+                                RequestedWrite.of(caller.namespace(), request.getChange()),
+                                request.getReplace()));
     }
 
     private CompletableFuture<ReviewDecisionResponse> approve(Caller caller, ReviewDecisionRequest request) {
@@ -193,7 +193,9 @@ public final class ReviewService implements BindableService {
                         request.getReveal() ? caller : null,
                         RequestContents.formerSecrets(view, stored));
                 for (int i = 0; i < write.edits().size(); i++) {
-response.addDiffs(diffs.of(write.edits().get(i), response.getRequest().getTargets(i).getBaseVersion()));
+                    response.addDiffs(diffs.of(
+                            write.edits().get(i),
+                            response.getRequest().getTargets(i).getBaseVersion()));
                 }
             }
             return response.build();

@@ -1,6 +1,5 @@
 package dev.store.server.configuration.release.review;
 
-import dev.store.server.configuration.release.Evaluation;
 import dev.store.api.Limits;
 import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
@@ -18,6 +17,7 @@ import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.StaleRequests;
+import dev.store.server.configuration.release.Evaluation;
 import dev.store.server.configuration.release.HarmCheck;
 import dev.store.server.configuration.release.OptimisticTxnRunner.Change;
 import dev.store.server.configuration.release.OptimisticTxnRunner.Plan;
@@ -34,12 +34,12 @@ final class Submission implements Change<ReviewSubmitResponse> {
     private static final int NAMED_GROUPS = 10;
 
     /** The warnings that are not stored, because they depend on the reader and on other entries. */
-private volatile List<String> unstored = List.of();
+    private volatile List<String> unstored = List.of();
 
     private final ReviewContext context;
     private final Caller caller;
     private final RequestedWrite write;
-    
+
     private final boolean replace;
 
     /** The requests that the latest attempt withdraws. */
@@ -52,7 +52,7 @@ private volatile List<String> unstored = List.of();
         this.context = context;
         this.caller = caller;
         this.write = write;
-        
+
         Reviewers.requireAuthenticated(caller, "submit");
     }
 
@@ -64,7 +64,9 @@ private volatile List<String> unstored = List.of();
     private Plan<ReviewSubmitResponse> submit(KeyspaceView view, long checked) {
         Evaluation trial = Evaluation.of(context.config(), caller, write.changes(), view, checked);
         if (!trial.changesAnything()) {
-            return Plan.unchanged(ReviewSubmitResponse.newBuilder().setHeader(context.header(checked)).build());
+            return Plan.unchanged(ReviewSubmitResponse.newBuilder()
+                    .setHeader(context.header(checked))
+                    .build());
         }
         unstored = trial.warnings();
         List<StoredRequest> all = StoredRequest.all(view, caller.namespace());
@@ -83,7 +85,8 @@ private volatile List<String> unstored = List.of();
     }
 
     /** @param checked the write was checked against a state that is at least as new as this revision */
-    private RecordCommand store(RecordCommand command, KeyspaceView view, List<StoredRequest> all, long checked, Evaluation trial) {
+    private RecordCommand store(
+            RecordCommand command, KeyspaceView view, List<StoredRequest> all, long checked, Evaluation trial) {
         // The highest id is always stored, unless the namespace was deleted.
         VersionFloors floors = VersionFloors.of(view, caller.namespace());
         long next = 1
@@ -114,7 +117,8 @@ private volatile List<String> unstored = List.of();
         new HarmCheck(write.changes().allowed(), false)
                 .add(Harm.UNREVIEWED_REFERENCES, warnings.bypasses(write))
                 .enforce();
-        unstored = Stream.concat(trial.warnings().stream(), warnings.about(write, view.revision()).stream()).toList();
+        unstored = Stream.concat(trial.warnings().stream(), warnings.about(write, view.revision()).stream())
+                .toList();
         List<StoredRequest> closed = all.stream().filter(old -> !old.isOpen()).toList();
         closed.subList(0, Math.max(0, closed.size() - Limits.CLOSED_CHANGE_REQUESTS))
                 .forEach(old -> command.delete(StoredRequest.key(old.id())));
@@ -193,10 +197,9 @@ private volatile List<String> unstored = List.of();
         return ReviewSubmitResponse.newBuilder()
                 .setHeader(context.header(revision))
                 .setRequest(stored.toProto())
-                .addAllWarnings(
-                        Stream.of(stored.record().getWarningsList(), unstored, approvers(stored))
-                                .flatMap(Collection::stream)
-                                .distinct()
-                                .toList());
+                .addAllWarnings(Stream.of(stored.record().getWarningsList(), unstored, approvers(stored))
+                        .flatMap(Collection::stream)
+                        .distinct()
+                        .toList());
     }
 }

@@ -1,34 +1,34 @@
 package dev.store.server.configuration.release.staged;
 
-import dev.store.server.configuration.release.AutoAbort;
-import dev.store.server.configuration.model.CanaryCandidate;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import dev.store.server.configuration.release.ConfigContext;
-import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.api.v1.ConfigRelease;
-import java.time.Duration;
-import dev.store.server.configuration.model.EntryName;
-import dev.store.server.configuration.model.EntryState;
-import dev.store.server.configuration.model.EntryVersion;
 import dev.store.api.error.GrpcErrors;
-import java.util.HashMap;
-import java.util.List;
-import dev.store.server.configuration.model.LocalRead;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.Map;
-import dev.store.api.v1.MemberRole;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
 import dev.store.api.text.PrintableText;
-import dev.store.server.kernel.records.RecordCommand;
+import dev.store.api.v1.ConfigRelease;
+import dev.store.api.v1.ConfigRelease.State;
+import dev.store.api.v1.MemberRole;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
 import dev.store.server.configuration.delivery.RolloutStatusCollector;
-import java.util.Set;
+import dev.store.server.configuration.model.CanaryCandidate;
+import dev.store.server.configuration.model.ConfigKeyspaceReader;
+import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.EntryState;
+import dev.store.server.configuration.model.EntryVersion;
+import dev.store.server.configuration.model.LocalRead;
 import dev.store.server.configuration.model.StagedRelease;
-import dev.store.api.v1.ConfigRelease.State;
+import dev.store.server.configuration.release.AutoAbort;
+import dev.store.server.configuration.release.ConfigContext;
+import dev.store.server.kernel.records.RecordCommand;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Advances the staged releases while this member leads, and on any member aborts a release that a subscriber has rejected.
@@ -51,7 +51,10 @@ public final class ReleaseController {
     /** The leader's work on one release. Only the step in flight uses its plain fields. */
     private static final class Job {
         volatile boolean busy;
-        @Nullable ReleaseRun run;
+
+        @Nullable
+        ReleaseRun run;
+
         long seenRevision;
         long changedNanos;
         long notBeforeNanos = System.nanoTime();
@@ -88,13 +91,18 @@ public final class ReleaseController {
     }
 
     /** Aborts the release of a rejected version. The arguments are those of {@link Subscriptions.RejectionListener}. */
-    public void rejected(EntryName name, long version, CanaryCandidate instance, String principal, String who, String failure) {
+    public void rejected(
+            EntryName name, long version, CanaryCandidate instance, String principal, String who, String failure) {
         EntryState state = context.view().entry(name);
         EntryVersion selected = state == null || state.release() == 0 ? null : state.versionFor(instance);
-        if (state != null && selected != null && selected.number() == state.record().getGrayVersion()
+        if (state != null
+                && selected != null
+                && selected.number() == state.record().getGrayVersion()
                 && (selected.number() == version || selected.deleted())) {
-            rejected.putIfAbsent(new StagedRelease.Id(name.namespace(), state.release()), name + " was rejected by " + who
-                    + (principal.isEmpty() ? "" : " (" + principal + ")") + (AutoAbort.mayHoldSecret(state) ? AutoAbort.WITHHELD : ": " + failure));
+            rejected.putIfAbsent(
+                    new StagedRelease.Id(name.namespace(), state.release()),
+                    name + " was rejected by " + who + (principal.isEmpty() ? "" : " (" + principal + ")")
+                            + (AutoAbort.mayHoldSecret(state) ? AutoAbort.WITHHELD : ": " + failure));
             abortRejected();
         }
     }
@@ -123,17 +131,25 @@ public final class ReleaseController {
             unsettledNanos = System.nanoTime();
         }
         jobs.keySet().removeIf(id -> context.view().releases().find(id) == null);
-        for (StagedRelease release : leading < 0 ? List.<StagedRelease>of() : context.view().releases().all()) {
+        for (StagedRelease release : leading < 0
+                ? List.<StagedRelease>of()
+                : context.view().releases().all()) {
             Job job = jobs.computeIfAbsent(release.id(), _ -> new Job());
             if (!job.busy && System.nanoTime() - job.notBeforeNanos >= 0) {
                 job.busy = true;
-                var _ = CompletableFuture.completedFuture(release).thenCompose(current -> step(job, current).thenApply(_ -> true)).whenComplete((done, failure) -> {
-                    if (failure != null && !job.warned) {
-                        LOG.warn("Cannot advance release {} of namespace {} yet; retrying", release.value().getId(), release.namespace(), GrpcErrors.unwrap(failure));
-                    }
-                    job.warned = failure != null;
-                    job.busy = false;
-                });
+                var _ = CompletableFuture.completedFuture(release)
+                        .thenCompose(current -> step(job, current).thenApply(_ -> true))
+                        .whenComplete((done, failure) -> {
+                            if (failure != null && !job.warned) {
+                                LOG.warn(
+                                        "Cannot advance release {} of namespace {} yet; retrying",
+                                        release.value().getId(),
+                                        release.namespace(),
+                                        GrpcErrors.unwrap(failure));
+                            }
+                            job.warned = failure != null;
+                            job.busy = false;
+                        });
             }
         }
     }
@@ -148,16 +164,22 @@ public final class ReleaseController {
             return records.endStep(release).thenRun(() -> logEnd(release));
         } else if (value.getState() == State.STATE_PREPARING) {
             return isOlderThan(job.changedNanos, STEP_TIMEOUT)
-                    ? write(release, release.aborting("its command stopped after " + value.getAppliedSteps() + " of " + value.getSteps() + " steps"))
+                    ? write(
+                            release,
+                            release.aborting("its command stopped after " + value.getAppliedSteps() + " of "
+                                    + value.getSteps() + " steps"))
                     : CompletableFuture.completedFuture(false);
         }
         ReleaseRun run = job.run;
         if (run != null) {
             return watch(job, run, release);
         }
-        return context.records().reads().large(LocalRead.at(release.revision()), view -> new ConfigKeyspaceReader(view).changes(release))
+        return context.records()
+                .reads()
+                .large(LocalRead.at(release.revision()), view -> new ConfigKeyspaceReader(view).changes(release))
                 .thenCompose(changes -> {
-                    ReleaseRun created = new ReleaseRun(changes, grace, System::nanoTime, () -> isOlderThan(unsettledNanos, grace));
+                    ReleaseRun created =
+                            new ReleaseRun(changes, grace, System::nanoTime, () -> isOlderThan(unsettledNanos, grace));
                     job.run = created;
                     return watch(job, created, release);
                 });
@@ -183,9 +205,13 @@ public final class ReleaseController {
                     return run.next(release, status);
                 }))
                 .thenCompose(next -> {
-                    boolean decides = !next.clone().setStatus(release.value().getStatus()).build().equals(release.value());
+                    boolean decides = !next.clone()
+                            .setStatus(release.value().getStatus())
+                            .build()
+                            .equals(release.value());
                     boolean reports = !next.getStatus().equals(release.value().getStatus())
-                            && (release.value().getStatus().isEmpty() || isOlderThan(job.changedNanos, STATUS_INTERVAL));
+                            && (release.value().getStatus().isEmpty()
+                                    || isOlderThan(job.changedNanos, STATUS_INTERVAL));
                     return decides || reports ? write(release, next) : CompletableFuture.completedFuture(false);
                 });
     }
@@ -193,14 +219,21 @@ public final class ReleaseController {
     /** After a conflict, the next step decides again. */
     private CompletableFuture<Boolean> write(StagedRelease release, ConfigRelease.Builder next) {
         RecordCommand command = release.replace(RecordCommand.by(ReleaseRecords.JOB.in(release.namespace())), next);
-        return context.records().commitAndAwaitViews(command.build()).thenApply(result -> result.getTxn().getSucceeded());
+        return context.records()
+                .commitAndAwaitViews(command.build())
+                .thenApply(result -> result.getTxn().getSucceeded());
     }
 
     private void logEnd(StagedRelease release) {
         if (context.view().releases().find(release.id()) == null) {
             ConfigRelease value = release.value();
-            LOG.info("Release {} of namespace {} {}", value.getId(), release.namespace(),
-                    value.getState() == State.STATE_PROMOTING ? "is complete" : "was aborted: " + PrintableText.of(value.getStatus()));
+            LOG.info(
+                    "Release {} of namespace {} {}",
+                    value.getId(),
+                    release.namespace(),
+                    value.getState() == State.STATE_PROMOTING
+                            ? "is complete"
+                            : "was aborted: " + PrintableText.of(value.getStatus()));
         }
     }
 

@@ -1,27 +1,27 @@
 package dev.store.server.configuration.release.staged;
 
-import dev.store.server.configuration.content.schema.AttachedSchema;
-import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
+import com.google.common.collect.Lists;
+import dev.store.api.plan.HealthGate;
 import dev.store.api.v1.ConfigRelease;
+import dev.store.api.v1.ConfigRelease.State;
 import dev.store.api.v1.ConfigReleaseChange;
 import dev.store.api.v1.ConfigReleaseInstance;
-import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.api.v1.ConfigStage;
-import dev.store.server.configuration.model.ConfigView;
-import java.time.Duration;
-import dev.store.server.configuration.model.EntryName;
-import dev.store.api.plan.HealthGate;
-import java.util.List;
-import com.google.common.collect.Lists;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import dev.store.server.peer.v1.ReleaseSubscriber;
+import dev.store.server.configuration.content.schema.AttachedSchema;
 import dev.store.server.configuration.delivery.RolloutStatusCollector;
-import java.util.Set;
+import dev.store.server.configuration.model.ConfigRequests;
+import dev.store.server.configuration.model.ConfigView;
+import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.StagedRelease;
-import dev.store.api.v1.ConfigRelease.State;
+import dev.store.server.peer.v1.ReleaseSubscriber;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the next state of one running release from what the members report. It lives as long as one leader's term, so a new leader
@@ -40,7 +40,9 @@ final class ReleaseRun {
     private int gateStage;
 
     ReleaseRun(List<ConfigReleaseChange> changes, Duration grace, LongSupplier nanoTime, BooleanSupplier settled) {
-        this.changes = changes.stream().map(change -> change.toBuilder().clearPreviousSchema().build()).toList();
+        this.changes = changes.stream()
+                .map(change -> change.toBuilder().clearPreviousSchema().build())
+                .toList();
         this.grace = grace;
         this.nanoTime = nanoTime;
         this.settled = settled;
@@ -64,18 +66,24 @@ final class ReleaseRun {
         if (value.getStage() == 0) {
             return begin(release, status);
         }
-        Set<String> ids = value.getInstancesList().stream().map(ConfigReleaseInstance::getId).collect(Collectors.toSet());
+        Set<String> ids = value.getInstancesList().stream()
+                .map(ConfigReleaseInstance::getId)
+                .collect(Collectors.toSet());
         boolean last = value.getStage() == value.getStages().getStagesCount();
-        HealthGate.Verdict verdict = gate(value).observe(Lists.transform(status.subscribers(), ReleaseSubscriber::getStatus),
-                row -> last || ids.contains(row.getInstance().getId()), status.silentMembers());
+        HealthGate.Verdict verdict = gate(value)
+                .observe(
+                        Lists.transform(status.subscribers(), ReleaseSubscriber::getStatus),
+                        row -> last || ids.contains(row.getInstance().getId()),
+                        status.silentMembers());
         boolean unconfirmed = value.getStages().getGated() && value.getGatePassed() < value.getStage();
         return switch (verdict.outcome()) {
             case FAIL -> release.aborting(verdict.reason());
             // A confirmation counts only for the soak time that it has followed.
             case WAIT -> waiting(value, verdict.reason()).setGatePassed(value.getStage() - 1);
-            case PASS -> unconfirmed
-                    ? waiting(value, "waiting for the gate command").setAwaitsGate(true)
-                    : advance(value, new StageSelection(status.subscribers()));
+            case PASS ->
+                unconfirmed
+                        ? waiting(value, "waiting for the gate command").setAwaitsGate(true)
+                        : advance(value, new StageSelection(status.subscribers()));
         };
     }
 
@@ -104,7 +112,8 @@ final class ReleaseRun {
             return promoting(value, 0);
         }
         return settled.getAsBoolean() && nanoTime.getAsLong() - createdNanos > grace.toNanos()
-                ? release.aborting("no instance subscribes to its entries, so no stage can check it; to release it anyway, pass --allow unchecked")
+                ? release.aborting(
+                        "no instance subscribes to its entries, so no stage can check it; to release it anyway, pass --allow unchecked")
                 : waiting(value, "no instance subscribes to its entries");
     }
 
@@ -113,8 +122,14 @@ final class ReleaseRun {
         List<ConfigStage> stages = value.getStages().getStagesList();
         for (int stage = value.getStage() + 1; stage <= stages.size(); stage++) {
             List<ConfigReleaseInstance> instances = selection.of(stages.get(stage - 1), value.getInstancesList());
-            if (stage == stages.size() ? selection.hasOthers(value.getInstancesList()) : instances.size() > value.getInstancesCount()) {
-                return waiting(value, "").setStage(stage).setGatePassed(stage - 1).clearInstances().addAllInstances(instances);
+            if (stage == stages.size()
+                    ? selection.hasOthers(value.getInstancesList())
+                    : instances.size() > value.getInstancesCount()) {
+                return waiting(value, "")
+                        .setStage(stage)
+                        .setGatePassed(stage - 1)
+                        .clearInstances()
+                        .addAllInstances(instances);
             }
         }
         return promoting(value, selection.coveredEntries());
@@ -122,7 +137,12 @@ final class ReleaseRun {
 
     private ConfigRelease.Builder promoting(ConfigRelease value, int coveredEntries) {
         long untested = changes.stream().filter(change -> !change.hasSchema()).count() - coveredEntries;
-        return waiting(value, untested <= 0 ? "" : "no instance subscribes to " + untested + " of its entries, so those were not checked")
+        return waiting(
+                        value,
+                        untested <= 0
+                                ? ""
+                                : "no instance subscribes to " + untested
+                                        + " of its entries, so those were not checked")
                 .setState(State.STATE_PROMOTING);
     }
 

@@ -2,23 +2,24 @@ package dev.store.server.configuration.release.staged;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import java.util.BitSet;
-import java.util.Collection;
-import java.util.stream.Collectors;
-import java.util.Comparator;
+import dev.store.api.Limits;
+import dev.store.api.plan.HealthGate;
 import dev.store.api.v1.ConfigHealth;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigReleaseInstance;
 import dev.store.api.v1.ConfigStage;
+import dev.store.server.peer.v1.ReleaseSubscriber;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
-import dev.store.api.plan.HealthGate;
-import java.util.function.IntPredicate;
-import dev.store.api.Limits;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import dev.store.server.peer.v1.ReleaseSubscriber;
 import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
+
 /**
  * Chooses the instances of a stage. A count applies to each changed entry, so that no entry reaches a later stage untested. A percentage
  * applies to each service's subscribers of each entry, so that every service tries the release before all its instances get it.
@@ -29,12 +30,17 @@ final class StageSelection {
         Candidate merge(Candidate other) {
             BitSet both = (BitSet) entries.clone();
             both.or(other.entries);
-            return new Candidate(state.toBuilder().setReady(state.getReady() && other.state.getReady()).build(), both);
+            return new Candidate(
+                    state.toBuilder()
+                            .setReady(state.getReady() && other.state.getReady())
+                            .build(),
+                    both);
         }
     }
 
     /** A failure shows best on an instance that is in order now, whose health Store knows, and that has many of the entries. */
-    private static final Comparator<Candidate> PREFERRED = Comparator.comparing((Candidate one) -> !one.state.getReady())
+    private static final Comparator<Candidate> PREFERRED = Comparator.comparing(
+                    (Candidate one) -> !one.state.getReady())
             .thenComparing(one -> one.state.getHealth() != ConfigHealth.CONFIG_HEALTH_HEALTHY)
             .thenComparing(one -> -one.entries.cardinality())
             .thenComparing(one -> one.state.getId());
@@ -50,7 +56,10 @@ final class StageSelection {
                     .setHealth(status.getHealth())
                     .setReady(HealthGate.isRunning(status) && status.getHealth() != ConfigHealth.CONFIG_HEALTH_CRITICAL)
                     .build();
-            byId.merge(state.getId(), new Candidate(state, BitSet.valueOf(subscriber.getEntries().asReadOnlyByteBuffer())), Candidate::merge);
+            byId.merge(
+                    state.getId(),
+                    new Candidate(state, BitSet.valueOf(subscriber.getEntries().asReadOnlyByteBuffer())),
+                    Candidate::merge);
         }
         candidates = byId.values().stream().sorted(PREFERRED).toList();
     }
@@ -73,7 +82,9 @@ final class StageSelection {
         Map<String, ConfigReleaseInstance> chosen = new LinkedHashMap<>();
         earlier.forEach(instance -> chosen.put(instance.getId(), instance));
         Collection<List<Candidate>> pools = stage.hasPercent()
-                ? candidates.stream().collect(Collectors.groupingBy(one -> HealthGate.service(one.state.getId()))).values()
+                ? candidates.stream()
+                        .collect(Collectors.groupingBy(one -> HealthGate.service(one.state.getId())))
+                        .values()
                 : List.of(candidates);
         pools.forEach(pool -> choose(stage, pool, chosen));
         // An instance that has passed a stage is in order now, whatever it was before.
@@ -92,10 +103,15 @@ final class StageSelection {
             }
         }
         pool.forEach(one -> one.entries.stream().forEach(subscribers::add));
-        pool.stream().filter(one -> chosen.containsKey(one.state.getId())).forEach(one -> one.entries.stream().forEach(selected::add));
+        pool.stream()
+                .filter(one -> chosen.containsKey(one.state.getId()))
+                .forEach(one -> one.entries.stream().forEach(selected::add));
         for (Candidate one : pool) {
             IntPredicate needed = entry -> one.state.getReady()
-                    ? selected.count(entry) < (stage.hasPercent() ? Math.ceilDiv(subscribers.count(entry) * stage.getPercent(), 100) : stage.getInstances())
+                    ? selected.count(entry)
+                            < (stage.hasPercent()
+                                    ? Math.ceilDiv(subscribers.count(entry) * stage.getPercent(), 100)
+                                    : stage.getInstances())
                     : !tested.get(entry);
             if (!chosen.containsKey(one.state.getId()) && one.entries.stream().anyMatch(needed)) {
                 chosen.put(one.state.getId(), one.state);

@@ -1,6 +1,5 @@
 package dev.store.server.configuration.content.format;
 
-import dev.store.api.internal.Sha256;
 import static dev.store.server.testing.ConfigCalls.config;
 import static dev.store.server.testing.ConfigCalls.publish;
 import static dev.store.server.testing.ConfigMessages.key;
@@ -12,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
+import dev.store.api.internal.Sha256;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
