@@ -1,5 +1,9 @@
 package dev.store.server.configuration.release;
 
+import dev.store.raft.v1.CommandResult;
+import java.time.Duration;
+import dev.store.server.kernel.records.RecordCommand;
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ReadOptions;
@@ -38,6 +42,10 @@ public record ConfigContext(
         CopiedGroups copies,
         IntSupplier featureLevel) {
 
+    /** The leader asks the members for their levels once a second. */
+    private static final int LEVEL_ATTEMPTS = 5;
+
+
     /** Computes on the work pool, on a linearizable view. The function also gets a revision that the in-memory views show. */
     public <T> CompletableFuture<T> computeFresh(Caller caller, BiFunction<KeyspaceView, Long, T> work) {
         return records.fresh(ReadOptions.getDefaultInstance())
@@ -49,8 +57,15 @@ public record ConfigContext(
         return featureLevel.getAsInt() >= FeatureLevel.STAGED_RELEASES;
     }
 
-    /** Older members would give a staged release to all their subscribers. */
+    /**
+     * Fails below the feature level of staged releases, because older members would give one to all their subscribers. A level takes effect
+     * only with a log entry, so a new or idle cluster gets some empty ones first. It blocks.
+     */
     public void requireStagedReleases() {
+        for (int i = 0; i < LEVEL_ATTEMPTS && !hasStagedReleases(); i++) {
+            Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(i == 0 ? 0 : 500));
+            var _ = records.commitAndAwaitViews(RecordCommand.by(Caller.job("canary")).build()).exceptionally(_ -> CommandResult.getDefaultInstance()).join();
+        }
         if (!hasStagedReleases()) {
             throw new StoreException(
                     ErrorCode.NOT_READY,
