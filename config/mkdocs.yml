@@ -119,6 +119,7 @@ nav:
       - Configuration:
           - docs/reference/configuration.md
           - docs/reference/apply.md
+          - docs/reference/staged-releases.md
           - docs/reference/canary-releases.md
           - docs/reference/harmful-writes.md
           - docs/reference/references.md

@@ -1,9 +1,8 @@
 package dev.store.server.testing;
 
-import java.util.ArrayList;
-import java.util.concurrent.atomic.AtomicReference;
 import com.google.protobuf.ByteString;
-import io.grpc.Channel;
+import dev.store.api.plan.PlanSource;
+import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigApplyRequest;
@@ -26,24 +25,26 @@ import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.api.v1.ConfigType;
-import java.util.concurrent.CopyOnWriteArrayList;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
-import java.util.List;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import dev.store.api.plan.PlanSource;
-import dev.store.api.plan.PlanSteps;
-import java.util.function.Predicate;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.ReportedCheck;
+import dev.store.api.v1.UpdateCheckRequest;
+import io.grpc.Channel;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
-import dev.store.api.v1.UpdateCheckRequest;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Application instances that register, and subscribe to a group with resolved placeholders. Content that contains "reject" is rejected,
  * "crash" closes the subscription, and "sick" makes the instance critical while it runs that content.
@@ -72,11 +73,16 @@ public final class Fleet implements AutoCloseable {
 
     /** The names of the instances that have ever received some text. */
     public List<String> reachedBy(String text) {
-        return apps.stream().filter(app -> app.states.stream().anyMatch(state -> state.toString().contains(text))).map(app -> app.name).toList();
+        return apps.stream()
+                .filter(app ->
+                        app.states.stream().anyMatch(state -> state.toString().contains(text)))
+                .map(app -> app.name)
+                .toList();
     }
 
     /** Starts a staged release of YAML entries, which prunes the namespace, and returns its id. "schema NAME" names a schema. */
-    public long release(ConfigGrpc.ConfigBlockingStub config, Map<String, String> contents, ConfigStages stages, String... allow) {
+    public long release(
+            ConfigGrpc.ConfigBlockingStub config, Map<String, String> contents, ConfigStages stages, String... allow) {
         long id = 0;
         for (ConfigApplyRequest.Builder step : steps(config, contents, stages)) {
             step.addAllAllow(List.of(allow)).getReleaseBuilder().setRelease(id);
@@ -86,20 +92,28 @@ public final class Fleet implements AutoCloseable {
     }
 
     /** The requests of a staged release, without its id. */
-    public List<ConfigApplyRequest.Builder> steps(ConfigGrpc.ConfigBlockingStub config, Map<String, String> contents, ConfigStages stages) {
+    public List<ConfigApplyRequest.Builder> steps(
+            ConfigGrpc.ConfigBlockingStub config, Map<String, String> contents, ConfigStages stages) {
         ConfigSource.Builder source = ConfigSource.newBuilder();
         contents.forEach((name, content) -> {
             if (name.startsWith("schema ")) {
-                source.addSchemasBuilder().setGroup(name.substring("schema ".length())).setSchema(ByteString.copyFromUtf8(content));
+                source.addSchemasBuilder()
+                        .setGroup(name.substring("schema ".length()))
+                        .setSchema(ByteString.copyFromUtf8(content));
             } else {
-                source.addDrafts(ConfigMessages.typed(name, ConfigType.CONFIG_TYPE_YAML, content).setSecret(name.contains("secret")));
+                source.addDrafts(ConfigMessages.typed(name, ConfigType.CONFIG_TYPE_YAML, content)
+                        .setSecret(name.contains("secret")));
                 if (name.contains("secret")) {
                     source.addNamedSecrets(ConfigMessages.key(name));
                 }
             }
         });
         ConfigPlanRequest.Builder request = ConfigPlanRequest.newBuilder()
-                .setNamespace(namespace).setUploadId(UUID.randomUUID().toString()).setPrune(true).setStaged(true).setSource(source);
+                .setNamespace(namespace)
+                .setUploadId(UUID.randomUUID().toString())
+                .setPrune(true)
+                .setStaged(true)
+                .setSource(source);
         List<ConfigPlanItem> items = new ArrayList<>();
         ConfigPlanResponse page;
         do {
@@ -107,10 +121,18 @@ public final class Fleet implements AutoCloseable {
             items.addAll(page.getItemsList());
             request.setPlanId(page.getPlanId());
         } while (page.getPending() || page.getMore());
-        List<ConfigApplyRequest.Builder> steps = PlanSteps.requests(new PlanSource(source.build(), true), items, page.getStepsCount());
+        List<ConfigApplyRequest.Builder> steps =
+                PlanSteps.requests(new PlanSource(source.build(), true), items, page.getStepsCount());
         for (int i = 0; i < steps.size(); i++) {
-            steps.get(i).setNamespace(namespace).setComment("git abc").getReleaseBuilder()
-                    .setRelease(page.getRelease()).setStep(i).setSteps(steps.size()).setStages(stages).setPlanId(page.getPlanId());
+            steps.get(i)
+                    .setNamespace(namespace)
+                    .setComment("git abc")
+                    .getReleaseBuilder()
+                    .setRelease(page.getRelease())
+                    .setStep(i)
+                    .setSteps(steps.size())
+                    .setStages(stages)
+                    .setPlanId(page.getPlanId());
         }
         return steps;
     }
@@ -129,8 +151,13 @@ public final class Fleet implements AutoCloseable {
     public ConfigRelease await(ConfigGrpc.ConfigBlockingStub config, long id, Predicate<ConfigRelease> test) {
         AtomicReference<ConfigRelease> seen = new AtomicReference<>(ConfigRelease.getDefaultInstance());
         try {
-            TestCluster.await("release " + id, () -> test.test(seen.updateAndGet(_ ->
-                    config.getRelease(ConfigGetReleaseRequest.newBuilder().setNamespace(namespace).setId(id).build()).getRelease())));
+            TestCluster.await(
+                    "release " + id,
+                    () -> test.test(seen.updateAndGet(_ -> config.getRelease(ConfigGetReleaseRequest.newBuilder()
+                                    .setNamespace(namespace)
+                                    .setId(id)
+                                    .build())
+                            .getRelease())));
         } catch (AssertionError | IllegalStateException e) {
             throw new AssertionError("the release is " + seen.get(), e);
         }
@@ -138,7 +165,11 @@ public final class Fleet implements AutoCloseable {
     }
 
     public ConfigRelease awaitEnd(ConfigGrpc.ConfigBlockingStub config, long id) {
-        return await(config, id, release -> release.getState() == ConfigRelease.State.STATE_RELEASED || release.getState() == ConfigRelease.State.STATE_ABORTED);
+        return await(
+                config,
+                id,
+                release -> release.getState() == ConfigRelease.State.STATE_RELEASED
+                        || release.getState() == ConfigRelease.State.STATE_ABORTED);
     }
 
     @Override
@@ -165,16 +196,31 @@ public final class Fleet implements AutoCloseable {
         App(Channel channel, String service, String id, String... groups) {
             this.channel = channel;
             this.name = service + "/host/" + id;
-            this.ref = InstanceRef.newBuilder().setService(service).setNode("host").setId(id).build();
-            DiscoveryGrpc.newBlockingStub(channel).register(RegisterRequest.newBuilder()
-                    .setNamespace(namespace)
-                    .setInstance(Instance.newBuilder().setService(service).setNode("host").setId(id).setAddress("127.0.0.1")
-                            .addChecks(Check.newBuilder().setName("up").setReported(ReportedCheck.getDefaultInstance()).setInitial(HealthStatus.HEALTH_STATUS_PASSING)))
-                    .build());
+            this.ref = InstanceRef.newBuilder()
+                    .setService(service)
+                    .setNode("host")
+                    .setId(id)
+                    .build();
+            DiscoveryGrpc.newBlockingStub(channel)
+                    .register(RegisterRequest.newBuilder()
+                            .setNamespace(namespace)
+                            .setInstance(Instance.newBuilder()
+                                    .setService(service)
+                                    .setNode("host")
+                                    .setId(id)
+                                    .setAddress("127.0.0.1")
+                                    .addChecks(Check.newBuilder()
+                                            .setName("up")
+                                            .setReported(ReportedCheck.getDefaultInstance())
+                                            .setInitial(HealthStatus.HEALTH_STATUS_PASSING)))
+                            .build());
             this.requests = ConfigGrpc.newStub(channel).subscribe(this);
             synchronized (this) {
                 requests.onNext(ConfigSubscribeRequest.newBuilder()
-                        .setStart(ConfigSubscription.newBuilder().setNamespace(namespace).addAllGroups(List.of(groups)).setResolve(true)
+                        .setStart(ConfigSubscription.newBuilder()
+                                .setNamespace(namespace)
+                                .addAllGroups(List.of(groups))
+                                .setResolve(true)
                                 .setInstance(ConfigInstance.newBuilder().setId(name)))
                         .build());
             }
@@ -182,21 +228,37 @@ public final class Fleet implements AutoCloseable {
 
         private boolean acknowledged() {
             ConfigKey key = anyEntry;
-            return key == null || ConfigGrpc.newBlockingStub(channel).receipts(ConfigReceiptsRequest.newBuilder().setNamespace(namespace).setKey(key).build())
-                    .getReceiptsList().stream()
-                    .anyMatch(row -> row.getInstance().getId().equals(name) && row.getRunningVersion() != 0 && row.getHealth() == ConfigHealth.CONFIG_HEALTH_HEALTHY);
+            return key == null
+                    || ConfigGrpc.newBlockingStub(channel)
+                            .receipts(ConfigReceiptsRequest.newBuilder()
+                                    .setNamespace(namespace)
+                                    .setKey(key)
+                                    .build())
+                            .getReceiptsList()
+                            .stream()
+                            .anyMatch(row -> row.getInstance().getId().equals(name)
+                                    && row.getRunningVersion() != 0
+                                    && row.getHealth() == ConfigHealth.CONFIG_HEALTH_HEALTHY);
         }
 
         public void report(boolean healthy) {
-            DiscoveryGrpc.newBlockingStub(channel).updateCheck(UpdateCheckRequest.newBuilder().setNamespace(namespace).setRef(ref).setCheck("up")
-                    .setStatus(healthy ? HealthStatus.HEALTH_STATUS_PASSING : HealthStatus.HEALTH_STATUS_CRITICAL).build());
+            DiscoveryGrpc.newBlockingStub(channel)
+                    .updateCheck(UpdateCheckRequest.newBuilder()
+                            .setNamespace(namespace)
+                            .setRef(ref)
+                            .setCheck("up")
+                            .setStatus(
+                                    healthy ? HealthStatus.HEALTH_STATUS_PASSING : HealthStatus.HEALTH_STATUS_CRITICAL)
+                            .build());
         }
 
         @Override
         public synchronized void onNext(ConfigSubscribeResponse message) {
             for (ConfigChange change : message.getChangesList()) {
                 ConfigEntry entry = change.getEntry();
-                String content = change.hasUnresolved() ? "unresolved" : entry.getContent().toStringUtf8();
+                String content = change.hasUnresolved()
+                        ? "unresolved"
+                        : entry.getContent().toStringUtf8();
                 contents.compute(PlanSource.name(entry.getKey()), (_, _) -> entry.getDeleted() ? null : content);
                 received.add(entry);
             }
@@ -212,10 +274,16 @@ public final class Fleet implements AutoCloseable {
                 sick = !sick;
                 report(!sick);
             }
-            received.stream().filter(entry -> entry.getVersion() > 0).forEach(entry -> requests.onNext(ConfigSubscribeRequest.newBuilder()
-                    .setAck(ConfigAck.newBuilder().setKey(entry.getKey()).setVersion(entry.getVersion()).setResolution(entry.getResolution())
-                            .setFailure(entry.getContent().toStringUtf8().contains("reject") ? "no such fee" : ""))
-                    .build()));
+            received.stream()
+                    .filter(entry -> entry.getVersion() > 0)
+                    .forEach(entry -> requests.onNext(ConfigSubscribeRequest.newBuilder()
+                            .setAck(ConfigAck.newBuilder()
+                                    .setKey(entry.getKey())
+                                    .setVersion(entry.getVersion())
+                                    .setResolution(entry.getResolution())
+                                    .setFailure(
+                                            entry.getContent().toStringUtf8().contains("reject") ? "no such fee" : ""))
+                            .build()));
             received.clear();
         }
 

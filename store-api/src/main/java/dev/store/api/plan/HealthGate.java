@@ -36,6 +36,7 @@ public final class HealthGate {
     private static final int CRASH_LOOP = 2;
 
     private static final long NEVER = Long.MIN_VALUE / 2;
+    private static final String REPORTED = "reported: ";
 
     /** What the caller should do. */
     public enum Outcome {
@@ -180,13 +181,14 @@ public final class HealthGate {
         instance.wasReady |= behind.isEmpty() && !unhealthy;
         instance.required = instance.selected && (instance.required || requiresAll || instance.wasHealthy);
         instance.obstacle = behind.map(row ->
-                        row.getFailure().isEmpty() ? "does not run the version yet" : "reported: " + row.getFailure())
+                        row.getFailure().isEmpty() ? "does not run the version yet" : REPORTED + row.getFailure())
                 .orElse(unhealthy ? "is not healthy" : reconnected ? "has reconnected" : "");
     }
 
     private void missing(Instance instance, long now) {
         instance.missingSince = instance.missingSince == NEVER ? now : instance.missingSince;
-        instance.obstacle = "is disconnected";
+        // A rejection can be the last thing that an instance does.
+        instance.obstacle = instance.obstacle.startsWith(REPORTED) ? instance.obstacle : "is disconnected";
         if (instance.wasReady && !instance.selected) {
             instance.lastTrouble = now;
         } else if (instance.wasReady && isSettled(now) && now - instance.missingSince >= graceNanos) {

@@ -1,21 +1,21 @@
 package dev.store.api.plan;
 
-import org.junit.jupiter.api.BeforeEach;
+import static dev.store.api.v1.ConfigHealth.CONFIG_HEALTH_CRITICAL;
+import static dev.store.api.v1.ConfigHealth.CONFIG_HEALTH_HEALTHY;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.configuration.Receipts;
+import dev.store.api.plan.HealthGate.Outcome;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigReleaseInstance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import dev.store.api.configuration.Receipts;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Test;
 import java.util.TreeMap;
-import static org.assertj.core.api.Assertions.assertThat;
-import static dev.store.api.v1.ConfigHealth.CONFIG_HEALTH_CRITICAL;
-import static dev.store.api.v1.ConfigHealth.CONFIG_HEALTH_HEALTHY;
-
-import dev.store.api.plan.HealthGate.Outcome;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Tests the gate's verdicts on a simulated clock. The instance pay/h/1 has the canary version, and two others do not. */
 class HealthGateTest {
@@ -28,7 +28,11 @@ class HealthGateTest {
     private HealthGate gate = gate(true);
 
     private HealthGate gate(boolean requiresAll) {
-        return new HealthGate(Duration.ofSeconds(60), HealthGate.GRACE, requiresAll, () -> Duration.ofSeconds(seconds).toNanos());
+        return new HealthGate(
+                Duration.ofSeconds(60),
+                HealthGate.GRACE,
+                requiresAll,
+                () -> Duration.ofSeconds(seconds).toNanos());
     }
 
     @BeforeEach
@@ -39,8 +43,14 @@ class HealthGateTest {
     }
 
     private ConfigReceipt.Builder start(String id, long version) {
-        rows.put(id, ConfigReceipt.newBuilder().setInstance(ConfigInstance.newBuilder().setId(id))
-                .setMeantVersion(version).setRunningVersion(version).setHealth(CONFIG_HEALTH_HEALTHY).setStreamId(seconds + 1));
+        rows.put(
+                id,
+                ConfigReceipt.newBuilder()
+                        .setInstance(ConfigInstance.newBuilder().setId(id))
+                        .setMeantVersion(version)
+                        .setRunningVersion(version)
+                        .setHealth(CONFIG_HEALTH_HEALTHY)
+                        .setStreamId(seconds + 1));
         return rows.get(id);
     }
 
@@ -48,7 +58,10 @@ class HealthGateTest {
     private Outcome during(int duration) {
         for (int i = 0; i < duration; i++) {
             seconds++;
-            HealthGate.Verdict verdict = gate.observe(rows.values().stream().map(ConfigReceipt.Builder::build).toList(), row -> row.getMeantVersion() == 2, silent);
+            HealthGate.Verdict verdict = gate.observe(
+                    rows.values().stream().map(ConfigReceipt.Builder::build).toList(),
+                    row -> row.getMeantVersion() == 2,
+                    silent);
             reason = verdict.reason();
             if (verdict.outcome() != Outcome.WAIT) {
                 return verdict.outcome();
@@ -157,7 +170,8 @@ class HealthGateTest {
     @Test
     void aNewGateKnowsThatAnExpectedInstanceHasDisappeared() {
         gate = gate(false);
-        gate.expect(ConfigReleaseInstance.newBuilder().setId(CANARY).setReady(true).build());
+        gate.expect(
+                ConfigReleaseInstance.newBuilder().setId(CANARY).setReady(true).build());
         gate.unsettle();
         rows.remove(CANARY);
         assertThat(during(19)).isEqualTo(Outcome.WAIT);

@@ -17,6 +17,7 @@ enum Effect {
             Access/ListUsers Access/Login Access/RevokeOidcLogin Access/StartOidcLogin Access/WhoAmI
             Cluster/Members
             Config/Acknowledge Config/Browse Config/Diff Config/Get Config/History Config/List Config/ListGrays
+            Config/GetRelease Config/ListReleases
             Config/ListSchemas Config/Plan Config/Receipts Config/References Config/Search Config/Validate
             Discovery/ListServices Discovery/Resolve
             Gateway/Explain Gateway/Get
@@ -33,7 +34,7 @@ enum Effect {
             Znodes/Get
             """);
     static final Set<String> IDEMPOTENT_WRITES = names("""
-            Config/AbortGray Config/Apply Config/Delete Config/DeleteSchema Config/PromoteGray Config/Publish
+            Config/AbortGray Config/Apply Config/DecideRelease Config/Delete Config/DeleteSchema Config/PromoteGray Config/Publish
             Config/Purge Config/Rollback Config/RotateKey Config/SetRetention Config/SetSchema Config/StartGray
             Discovery/Deregister Discovery/ForgetService Discovery/Register Discovery/SetPolicy Discovery/UpdateCheck
             Discovery/UpdateInstance

@@ -423,6 +423,6 @@ class ConfigCommandsTest {
                 .addReceipts(receipt("i-2", 0, 2))
                 .build();
 
-        assertThat(RolloutStatus.behind(status, false)).containsExactly("i-1");
+        assertThat(RolloutStatus.behind(status)).containsExactly("i-1");
     }
 }

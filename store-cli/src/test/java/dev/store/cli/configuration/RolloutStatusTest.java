@@ -27,17 +27,19 @@ class RolloutStatusTest {
         try (ScriptedMember member = ScriptedMember.start(
                 ScriptedMember.unary(
                         ConfigGrpc.getReceiptsMethod(),
-                        request -> queries.incrementAndGet() <= missed
-                                ? ConfigReceiptsResponse.newBuilder()
-                                        .addSilentMembers("n3")
-                                        .build()
-                                : ConfigReceiptsResponse.getDefaultInstance()),
+                        request -> ConfigReceiptsResponse.newBuilder()
+                                .setGrayVersion(2)
+                                .addReceipts(ConfigReceipt.newBuilder()
+                                        .setMeantVersion(2)
+                                        .setRunningVersion(2))
+                                .addAllSilentMembers(queries.incrementAndGet() <= missed ? List.of("n3") : List.of())
+                                .build()),
                 ScriptedMember.unary(ConfigGrpc.getPromoteGrayMethod(), request -> {
                     promotedAfter.set(queries.get());
                     return ConfigGrayResponse.getDefaultInstance();
                 }))) {
             CommandRun run = CommandRun.against(member.endpoint())
-                    .run("config", "gray", "promote", "pay/app.yaml", "--wait", wait, "--timeout", "30s");
+                    .run("config", "gray", "promote", "pay/app.yaml", "--wait", wait, "--soak=0s", "--timeout", "30s");
 
             assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.OK);
         }

@@ -1,22 +1,21 @@
 package dev.store.server.regions;
 
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import static dev.store.server.regions.Region.groups;
+import static dev.store.server.testing.Fleet.stages;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.store.api.v1.ConfigListReleasesRequest;
 import dev.store.api.v1.ConfigRegionRelease;
 import dev.store.api.v1.ConfigRelease;
+import dev.store.api.v1.ConfigRelease.State;
 import dev.store.server.testing.Fleet;
+import dev.store.server.testing.TestCluster;
 import java.util.List;
 import java.util.Map;
-import dev.store.api.v1.RegionPauseRequest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import dev.store.server.testing.TestCluster;
-import static org.assertj.core.api.Assertions.assertThat;
-import static dev.store.server.regions.Region.groups;
-import static dev.store.server.testing.Fleet.stages;
-
-import dev.store.api.v1.ConfigRelease.State;
 
 /** Tests how a region takes the staged releases of a group that it copies from us. */
 @Tag("slow")
@@ -45,20 +44,30 @@ class CopiedReleasesTest extends TwoRegions {
     /** Releases at home, and returns the report of the copy. */
     private ConfigRegionRelease release(String a, String b) {
         long id = home.release(us.config(), Map.of("pay/a", a, "pay/b", b, "local/x", "fine: 1\nrisky: 1"), stages(1));
-        return home.await(us.config(), id, release -> release.getRegionsList().stream()
-                .anyMatch(region -> region.getState() == State.STATE_RELEASED || region.getState() == State.STATE_ABORTED)).getRegions(0);
+        return home.await(
+                        us.config(),
+                        id,
+                        release -> release.getRegionsList().stream()
+                                .anyMatch(region -> region.getState() == State.STATE_RELEASED
+                                        || region.getState() == State.STATE_ABORTED))
+                .getRegions(0);
     }
 
     @Test
     void aCopyTakesTheReleaseInItsOwnStagesUnderTheSameVersionNumbers() {
-        home.awaitEnd(us.config(), home.release(us.config(), Map.of("pay/a", "fee: reject", "local/x", "fine: 1\nrisky: 1"), stages(1)));
+        home.awaitEnd(
+                us.config(),
+                home.release(us.config(), Map.of("pay/a", "fee: reject", "local/x", "fine: 1\nrisky: 1"), stages(1)));
 
         ConfigRegionRelease report = release("fee: 2", "b: 1");
 
         assertThat(List.of(report.getRegion(), report.getState())).containsExactly("eu", State.STATE_RELEASED);
-        assertThat(eu.entry("pay/a").getVersion()).isEqualTo(us.entry("pay/a").getVersion()).isEqualTo(3);
+        assertThat(eu.entry("pay/a").getVersion())
+                .isEqualTo(us.entry("pay/a").getVersion())
+                .isEqualTo(3);
         ConfigRelease local = copy.awaitEnd(eu.config(), eu.entry("pay/a").getRelease());
-        assertThat(List.of(local.getHome(), local.getComment(), local.getStage())).containsExactly("us", "git abc", 3);
+        assertThat(List.of(local.getHome(), local.getComment(), local.getStage()))
+                .containsExactly("us", "git abc", 3);
         assertThat(copy.reachedBy("reject")).isEmpty();
         eu.awaitCurrent(us);
     }
@@ -75,18 +84,28 @@ class CopiedReleasesTest extends TwoRegions {
         us.publish("pay/other", "o: 1");
         TestCluster.await("the unrelated entry", () -> eu.entries().containsKey("pay/other"));
         assertThat(eu.entries()).containsEntry("pay/a", "fee: 1").doesNotContainKey("pay/b");
-        assertThat(eu.config().listReleases(ConfigListReleasesRequest.newBuilder().setNamespace(eu.namespace).build()).getReleasesList()).hasSize(1);
+        assertThat(eu.config()
+                        .listReleases(ConfigListReleasesRequest.newBuilder()
+                                .setNamespace(eu.namespace)
+                                .build())
+                        .getReleasesList())
+                .hasSize(1);
         assertThat(copy.reachedBy("reject")).hasSize(1);
 
         assertThat(release("fee: ${local/x:fine}", "b: 1").getState()).isEqualTo(State.STATE_RELEASED);
-        assertThat(List.of(eu.entry("pay/a").getVersion(), eu.entry("pay/b").getVersion())).containsExactly(3L, 1L);
+        assertThat(List.of(eu.entry("pay/a").getVersion(), eu.entry("pay/b").getVersion()))
+                .containsExactly(3L, 1L);
     }
 
     @Test
     void aRollbackAtHomeEndsTheTrialInTheCopy() {
         copy.apps().forEach(app -> app.report(false));
         long id = home.release(us.config(), Map.of("pay/a", "fee: 2", "local/x", "fine: 1\nrisky: 1"), stages(1));
-        home.await(us.config(), id, release -> release.getRegionsList().stream().anyMatch(region -> region.getStatus().contains("is not healthy")));
+        home.await(
+                us.config(),
+                id,
+                release -> release.getRegionsList().stream()
+                        .anyMatch(region -> region.getStatus().contains("is not healthy")));
 
         us.publish("pay/a", "fee: 1 # again");
 
@@ -100,7 +119,11 @@ class CopiedReleasesTest extends TwoRegions {
     void anOperatorCanAcceptAReleaseThatHasFailedInTheCopy() {
         release("fee: ${local/x:risky}", "b: 1");
 
-        eu.regions().setLink(Region.link("us").setAccept(true).addNamespaces(eu.namespace).build());
+        eu.regions()
+                .setLink(Region.link("us")
+                        .setAccept(true)
+                        .addNamespaces(eu.namespace)
+                        .build());
 
         eu.awaitCurrent(us);
         assertThat(eu.entry("pay/a").getVersion()).isEqualTo(2);

@@ -1,30 +1,29 @@
 package dev.store.server.configuration.release;
 
-import dev.store.server.kernel.auth.Authorizer;
-import dev.store.raft.Caller;
-import dev.store.raft.v1.CommandResult;
-import java.util.concurrent.CompletableFuture;
 import dev.store.api.v1.ConfigDraft;
-import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
-import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.api.v1.ConfigPublishRequest;
-import dev.store.raft.v1.ConfigRecord;
 import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigType;
+import dev.store.api.v1.ReadOptions;
+import dev.store.raft.Caller;
+import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
-import dev.store.raft.keyspace.KeyspaceView;
-import java.util.List;
 import dev.store.server.configuration.model.LocalRead;
-import io.grpc.MethodDescriptor;
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import dev.store.api.v1.ReadOptions;
-import dev.store.server.kernel.read.Reads;
 import dev.store.server.configuration.model.ReferenceIndex;
 import dev.store.server.configuration.release.ChangeSet.Option;
 import dev.store.server.configuration.release.OptimisticTxnRunner.Plan;
+import dev.store.server.kernel.auth.Authorizer;
+import dev.store.server.kernel.read.Reads;
+import io.grpc.MethodDescriptor;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The one pipeline of all writes of configuration: each attempt evaluates the change set, checks the approval of its effects, and turns
@@ -60,9 +59,13 @@ public final class ChangeSetWrite implements OptimisticTxnRunner.Change<Written>
         }
         // A transaction cannot depend on the cluster's version floors, so a new entry needs a linearizable read.
         boolean known = changes.edits().stream().allMatch(edit -> context.view().entry(edit.name()) != null);
-        return reads.brief(known ? LocalRead.at(revision) : ReadOptions.getDefaultInstance(),
-                        view -> isBrief(view) ? Optional.of(plan(view, revision, false)) : Optional.<Plan<Written>>empty())
-                .thenCompose(plan -> plan.map(CompletableFuture::completedFuture).orElseGet(this::compute));
+        return reads.brief(
+                        known ? LocalRead.at(revision) : ReadOptions.getDefaultInstance(),
+                        view -> isBrief(view)
+                                ? Optional.of(plan(view, revision, false))
+                                : Optional.<Plan<Written>>empty())
+                .thenCompose(
+                        plan -> plan.map(CompletableFuture::completedFuture).orElseGet(this::compute));
     }
 
     private CompletableFuture<Plan<Written>> compute() {
@@ -73,26 +76,39 @@ public final class ChangeSetWrite implements OptimisticTxnRunner.Change<Written>
     private boolean isBrief() {
         return changes.edits().size() <= BRIEF_DRAFTS
                 && changes.step() == null
-                && changes.edits().stream().allMatch(edit -> edit instanceof Edit.Put put && isBrief(put.name(), put.draft()))
-                && !context.view().references().mayHaveUsers(caller.namespace(), changes.edits().stream().map(Edit::name).toList());
+                && changes.edits().stream()
+                        .allMatch(edit -> edit instanceof Edit.Put put && isBrief(put.name(), put.draft()))
+                && !context.view()
+                        .references()
+                        .mayHaveUsers(
+                                caller.namespace(),
+                                changes.edits().stream().map(Edit::name).toList());
     }
 
     private boolean isBrief(EntryName name, ConfigDraft draft) {
         EntryState state = context.view().entry(name);
         ConfigType type = DraftFormats.wanted(DraftFormats.inherit(draft, state == null ? null : state.current()));
-        return !draft.getSecret() && !context.validator().isExpensive(name, type, draft.getContent()) && !ReferenceIndex.mayRefer(draft.getContent());
+        return !draft.getSecret()
+                && !context.validator().isExpensive(name, type, draft.getContent())
+                && !ReferenceIndex.mayRefer(draft.getContent());
     }
 
     /** Only the keyspace knows whether a deleted entry was secret, and whether an approval depends on references. */
     private boolean isBrief(KeyspaceView view) {
         StoredRules rules = new StoredRules(view, caller.namespace());
         ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
-        return changes.edits().stream().noneMatch(edit -> stored.find(edit.name()).filter(ConfigRecord::getSecret).isPresent())
-                && (rules.all().isEmpty() || changes.edits().stream().allMatch(edit -> rules.includes(edit.name().group())));
+        return changes.edits().stream()
+                        .noneMatch(edit -> stored.find(edit.name())
+                                .filter(ConfigRecord::getSecret)
+                                .isPresent())
+                && (rules.all().isEmpty()
+                        || changes.edits().stream()
+                                .allMatch(edit -> rules.includes(edit.name().group())));
     }
 
     private Plan<Written> plan(KeyspaceView view, long revision, boolean mayRefer) {
-        Evaluation evaluation = Evaluation.of(new Attempt(context, caller, changes, view, revision, clearance.isApproval()), mayRefer);
+        Evaluation evaluation =
+                Evaluation.of(new Attempt(context, caller, changes, view, revision, clearance.isApproval()), mayRefer);
         latest = evaluation;
         if (!evaluation.changesAnything()) {
             return Plan.unchanged(Written.unchanged(context.headers().at(view.revision()), evaluation));
@@ -105,7 +121,8 @@ public final class ChangeSetWrite implements OptimisticTxnRunner.Change<Written>
         Attempt attempt = evaluation.attempt();
         ApprovalRules rules = context.approvalRules(attempt.view, caller.namespace());
         List<EntryName> ruled = evaluation.effects().stream()
-                .filter(effect -> !(effect instanceof Effect.None || (effect instanceof Effect.Step step && step.needsNoApproval())))
+                .filter(effect -> !(effect instanceof Effect.None
+                        || (effect instanceof Effect.Step step && step.needsNoApproval())))
                 .map(Effect::name)
                 .distinct()
                 .sorted()
@@ -118,7 +135,9 @@ public final class ChangeSetWrite implements OptimisticTxnRunner.Change<Written>
     @Override
     public CompletableFuture<?> committed(CommandResult result) {
         Evaluation evaluation = latest;
-        return evaluation == null ? CompletableFuture.completedFuture(result) : EntryArchiver.after(context, evaluation.effects(), result.getRevision());
+        return evaluation == null
+                ? CompletableFuture.completedFuture(result)
+                : EntryArchiver.after(context, evaluation.effects(), result.getRevision());
     }
 
     @Override
@@ -132,7 +151,9 @@ public final class ChangeSetWrite implements OptimisticTxnRunner.Change<Written>
         Authorizer authorizer = context.authorizer();
         String method = changes.method().getFullMethodName();
         // Every direct call of Apply and of SetSchema is audited anyway, and so is the approval of a schema.
-        boolean audited = changes.has(Option.PLANNED) ? !clearance.isApproval() : changes.edits().stream().anyMatch(Edit::isSchema);
+        boolean audited = changes.has(Option.PLANNED)
+                ? !clearance.isApproval()
+                : changes.edits().stream().anyMatch(Edit::isSchema);
         if (!changes.allowed().isEmpty() && !audited) {
             authorizer.recordAdminAction(caller, method, changes.requestIn(caller.namespace()), revision);
         }
@@ -143,14 +164,33 @@ public final class ChangeSetWrite implements OptimisticTxnRunner.Change<Written>
         evaluation.attempt().harms.log(caller);
         for (Effect effect : evaluation.effects()) {
             EntryName name = effect.name();
-            if (effect instanceof Effect.Version made && made.before().record().getSecret() && !made.version().getSecret() && !made.version().getDeleted()) {
-                authorizer.recordAdminAction(caller, SecretDrafts.PUBLISH, ConfigPublishRequest.newBuilder()
-                        .setNamespace(name.namespace()).addDrafts(ConfigDraft.newBuilder().setKey(name.toKey()).setPlain(true)).build(), revision);
+            if (effect instanceof Effect.Version made
+                    && made.before().record().getSecret()
+                    && !made.version().getSecret()
+                    && !made.version().getDeleted()) {
+                authorizer.recordAdminAction(
+                        caller,
+                        SecretDrafts.PUBLISH,
+                        ConfigPublishRequest.newBuilder()
+                                .setNamespace(name.namespace())
+                                .addDrafts(ConfigDraft.newBuilder()
+                                        .setKey(name.toKey())
+                                        .setPlain(true))
+                                .build(),
+                        revision);
             } else if (effect instanceof Effect.Schema schema && changes.has(Option.PLANNED)) {
                 // The change of a schema has the same line, whichever call or approval makes it.
-                MethodDescriptor<?, ?> direct = schema.schema() == null ? ConfigGrpc.getDeleteSchemaMethod() : ConfigGrpc.getSetSchemaMethod();
-                authorizer.recordAdminAction(caller, direct.getFullMethodName(), ConfigSetSchemaRequest.newBuilder()
-                        .setNamespace(name.namespace()).setGroup(name.group()).setName(name.name()).build(), revision);
+                MethodDescriptor<?, ?> direct =
+                        schema.schema() == null ? ConfigGrpc.getDeleteSchemaMethod() : ConfigGrpc.getSetSchemaMethod();
+                authorizer.recordAdminAction(
+                        caller,
+                        direct.getFullMethodName(),
+                        ConfigSetSchemaRequest.newBuilder()
+                                .setNamespace(name.namespace())
+                                .setGroup(name.group())
+                                .setName(name.name())
+                                .build(),
+                        revision);
             }
         }
     }

@@ -1,42 +1,42 @@
 package dev.store.server.configuration.release;
 
-import java.util.ArrayList;
 import com.google.common.base.Ascii;
-import dev.store.server.configuration.content.schema.AttachedSchema;
 import com.google.protobuf.ByteString;
-import dev.store.raft.Caller;
-import java.util.Collection;
-import java.util.stream.Collectors;
+import dev.store.api.configuration.Harm;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigEntry;
-import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.raft.v1.ConfigPolicyRecord;
 import dev.store.api.v1.ConfigReleaseStep;
-import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.api.v1.ConfigRetention;
-import dev.store.raft.v1.ConfigSchemaRecord;
 import dev.store.api.v1.ConfigViolation;
-import dev.store.server.configuration.model.EntryName;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.configuration.Harm;
-import java.util.HashSet;
+import dev.store.api.v1.TxnOp;
+import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.keyspace.RecordKey;
+import dev.store.raft.keyspace.RecordKind;
+import dev.store.raft.v1.ConfigPolicyRecord;
+import dev.store.raft.v1.ConfigSchemaRecord;
+import dev.store.server.configuration.content.reference.ReferenceCheck;
+import dev.store.server.configuration.content.rules.ReleaseStep;
+import dev.store.server.configuration.content.schema.AttachedSchema;
+import dev.store.server.configuration.model.ConfigKeyspaceReader;
+import dev.store.server.configuration.model.ConfigRequests;
+import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.StoredHead;
+import dev.store.server.configuration.release.ChangeSet.Option;
+import dev.store.server.kernel.records.RecordCommand;
+import dev.store.server.kernel.records.RecordCreator;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import dev.store.server.kernel.records.RecordCommand;
-import dev.store.server.kernel.records.RecordCreator;
-import dev.store.raft.keyspace.RecordKey;
-import dev.store.raft.keyspace.RecordKind;
-import dev.store.server.configuration.content.reference.ReferenceCheck;
-import dev.store.server.configuration.content.rules.ReleaseStep;
 import java.util.Set;
-import dev.store.api.error.StoreException;
-import dev.store.server.configuration.model.StoredHead;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import dev.store.api.v1.TxnOp;
-import dev.store.server.configuration.release.ChangeSet.Option;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Validates a change set against one state, and derives its effects. Writes, dry runs, plans and change requests all get their verdict
@@ -70,7 +70,8 @@ public final class Evaluation {
      *
      * @param revision the in-memory views show at least this revision
      */
-    public static Evaluation of(ConfigContext context, Caller caller, ChangeSet changes, KeyspaceView view, long revision) {
+    public static Evaluation of(
+            ConfigContext context, Caller caller, ChangeSet changes, KeyspaceView view, long revision) {
         return of(new Attempt(context, caller, changes, view, revision, false), true);
     }
 
@@ -92,17 +93,27 @@ public final class Evaluation {
     }
 
     private List<Edit> schemaEdits() {
-        return Stream.concat(staging == null ? Stream.empty() : staging.earlierSchemas().stream(), changes.edits().stream().filter(Edit::isSchema)).toList();
+        return Stream.concat(
+                        staging == null ? Stream.empty() : staging.earlierSchemas().stream(),
+                        changes.edits().stream().filter(Edit::isSchema))
+                .toList();
     }
 
     private void deriveEffects() {
-        schemaEdits().forEach(edit -> attempt.assumedSchemas.put(edit.name(),
-                new AttachedSchema(edit.name(), edit instanceof Edit.Attach attach ? attach.schema() : ByteString.EMPTY)));
-        Versions versions = new Versions(attempt, new SecretDrafts(attempt), staging == null ? null : staging.release());
+        schemaEdits()
+                .forEach(edit -> attempt.assumedSchemas.put(
+                        edit.name(),
+                        new AttachedSchema(
+                                edit.name(), edit instanceof Edit.Attach attach ? attach.schema() : ByteString.EMPTY)));
+        Versions versions =
+                new Versions(attempt, new SecretDrafts(attempt), staging == null ? null : staging.release());
         Map<EntryName, StoreException> refused = new LinkedHashMap<>();
         for (Edit edit : changes.edits()) {
             // Retention and purges concern only this cluster's history, so they stay possible in a copied group.
-            if (!(edit instanceof Edit.Retain || edit instanceof Edit.Purge || changes.has(Option.COPY) || changes.has(Option.AGREED))) {
+            if (!(edit instanceof Edit.Retain
+                    || edit instanceof Edit.Purge
+                    || changes.has(Option.COPY)
+                    || changes.has(Option.AGREED))) {
                 context.copies().requireWritable(edit.name());
             }
             try {
@@ -127,11 +138,25 @@ public final class Evaluation {
             case Edit.Delete delete -> versions.delete(delete);
             case Edit.Canary canary -> new Canaries(attempt, versions).start(canary.name(), canary.request());
             case Edit.EndCanary end -> new Canaries(attempt, versions).end(end);
-            case Edit.Attach attach -> schema(attach.name(), attach.expected(),
-                    ConfigSchemaRecord.newBuilder().setSchema(attach.schema()).setAuthor(changes.author()).setComment(changes.comment()).build());
+            case Edit.Attach attach ->
+                schema(
+                        attach.name(),
+                        attach.expected(),
+                        ConfigSchemaRecord.newBuilder()
+                                .setSchema(attach.schema())
+                                .setAuthor(changes.author())
+                                .setComment(changes.comment())
+                                .build());
             case Edit.Detach detach -> detach(detach);
-            case Edit.Retain(EntryName name, ConfigRetention kept) -> new Effect.Retention(name, kept == null ? null
-                    : ConfigPolicyRecord.newBuilder().setMaxVersions(kept.getMaxVersions()).setMaxAgeMs(kept.getMaxAgeMs()).build());
+            case Edit.Retain(EntryName name, ConfigRetention kept) ->
+                new Effect.Retention(
+                        name,
+                        kept == null
+                                ? null
+                                : ConfigPolicyRecord.newBuilder()
+                                        .setMaxVersions(kept.getMaxVersions())
+                                        .setMaxAgeMs(kept.getMaxAgeMs())
+                                        .build());
             case Edit.Purge purge -> purge(purge);
         };
     }
@@ -148,16 +173,28 @@ public final class Evaluation {
             if (message.length() < MAX_ERROR_CHARACTERS) {
                 boolean explained = message.length() < MAX_ERROR_CHARACTERS * 2 / 3;
                 message.append(listed++ == 0 ? ": " : "; ")
-                        .append(explained ? Ascii.truncate(String.valueOf(one.getValue().getMessage()), MAX_ERROR_CHARACTERS / 6, "...") : one.getKey());
+                        .append(
+                                explained
+                                        ? Ascii.truncate(
+                                                String.valueOf(one.getValue().getMessage()),
+                                                MAX_ERROR_CHARACTERS / 6,
+                                                "...")
+                                        : one.getKey());
             }
         }
-        return new StoreException(first.code(), message + (listed < refused.size() ? "; and " + (refused.size() - listed) + " more" : ""), first.details(), null);
+        return new StoreException(
+                first.code(),
+                message + (listed < refused.size() ? "; and " + (refused.size() - listed) + " more" : ""),
+                first.details(),
+                null);
     }
 
     private Effect detach(Edit.Detach edit) {
         if (edit.mustExist()) {
             if (context.view().schema(edit.name()) == null) {
-                throw new StoreException(ErrorCode.SCHEMA_NOT_FOUND, "schema: " + edit.name() + " (expected: an entry or group with a schema)");
+                throw new StoreException(
+                        ErrorCode.SCHEMA_NOT_FOUND,
+                        "schema: " + edit.name() + " (expected: an entry or group with a schema)");
             }
             attempt.command.whenPresent(edit.name().key(RecordKind.CONFIG_SCHEMA));
         }
@@ -178,7 +215,8 @@ public final class Evaluation {
         StoredHead head = attempt.stored.head(name).orElseThrow(() -> ConfigKeyspaceReader.notFound(name));
         Attempt.expect("last version", name, head.record().getLastVersion(), edit.expected(), "");
         if (head.isLive()) {
-            throw ConfigRequests.invalid("entry", name.toString(), "a deleted entry without a canary release; delete it first");
+            throw ConfigRequests.invalid(
+                    "entry", name.toString(), "a deleted entry without a canary release; delete it first");
         }
         return new Effect.Purged(head, !context.copies().isCopy(name));
     }
@@ -188,22 +226,39 @@ public final class Evaluation {
         Map<EntryName, ConfigEntry> contents = new LinkedHashMap<>();
         for (Effect effect : effects) {
             if (effect instanceof Effect.Version made) {
-ConfigEntry version = made.version();
-                ReleaseStep step = version.getCause() == ConfigCause.CONFIG_CAUSE_GRAY ? ReleaseStep.START_CANARY : ReleaseStep.REPLACE;
-                attempt.harms.add(Harm.LOST_PROTECTION, context.validator().lostProtection(effect.name(), step, version.getDeleted() ? null : version));
+                ConfigEntry version = made.version();
+                ReleaseStep step = version.getCause() == ConfigCause.CONFIG_CAUSE_GRAY
+                        ? ReleaseStep.START_CANARY
+                        : ReleaseStep.REPLACE;
+                attempt.harms.add(
+                        Harm.LOST_PROTECTION,
+                        context.validator().lostProtection(effect.name(), step, version.getDeleted() ? null : version));
                 if (!version.getDeleted()) {
                     contents.put(effect.name(), version);
                 }
             }
         }
-        context.validator().checkTogether(attempt.caller, attempt.method(), contents, attempt.command, attempt.revision, changes.has(Option.UNKNOWN_SERVICES));
+        context.validator()
+                .checkTogether(
+                        attempt.caller,
+                        attempt.method(),
+                        contents,
+                        attempt.command,
+                        attempt.revision,
+                        changes.has(Option.UNKNOWN_SERVICES));
     }
 
     /** New content has passed the schemas, which must stay as they are. A new schema must accept the content that stays. */
     private void checkSchemas() {
-        Set<EntryName> replaced = changes.edits().stream().filter(edit -> !edit.isSchema()).map(Edit::name).collect(Collectors.toCollection(HashSet::new));
-        replaced.stream().map(EntryName::wholeGroup).distinct()
-                .forEach(group -> attempt.command.whenNonePutAfter(group.groupPrefix(RecordKind.CONFIG_SCHEMA), attempt.revision));
+        Set<EntryName> replaced = changes.edits().stream()
+                .filter(edit -> !edit.isSchema())
+                .map(Edit::name)
+                .collect(Collectors.toCollection(HashSet::new));
+        replaced.stream()
+                .map(EntryName::wholeGroup)
+                .distinct()
+                .forEach(group -> attempt.command.whenNonePutAfter(
+                        group.groupPrefix(RecordKind.CONFIG_SCHEMA), attempt.revision));
         if (staging != null) {
             replaced.addAll(staging.earlierEntries());
         }
@@ -257,7 +312,9 @@ ConfigEntry version = made.version();
     /** Completes the attempt's command. Call it once, after the approval has been checked. */
     RecordCommand transaction(Clearance.@Nullable Stamp stamp) {
         Transaction transaction = new Transaction(attempt, attempt.command, stamp);
-        effects.stream().filter(effect -> staging == null || staging.add(effect)).forEach(transaction::add);
+        effects.stream()
+                .filter(effect -> staging == null || staging.add(effect))
+                .forEach(transaction::add);
         references.markUses();
         if (staging != null) {
             RecordCreator requester = stamp == null ? null : stamp.publisher();
@@ -282,9 +339,15 @@ ConfigEntry version = made.version();
 
     /** All warnings for the author of the write, the most serious first. */
     public List<String> warnings() {
-        List<String> all = Stream.of(referenceWarnings(), allowedHarms(), attempt.warnings).flatMap(Collection::stream).distinct().toList();
+        List<String> all = Stream.of(referenceWarnings(), allowedHarms(), attempt.warnings)
+                .flatMap(Collection::stream)
+                .distinct()
+                .toList();
         return all.size() <= MAX_WARNINGS
                 ? all
-                : Stream.concat(all.stream().limit(MAX_WARNINGS - 1), Stream.of("and " + (all.size() - MAX_WARNINGS + 1) + " more")).toList();
+                : Stream.concat(
+                                all.stream().limit(MAX_WARNINGS - 1),
+                                Stream.of("and " + (all.size() - MAX_WARNINGS + 1) + " more"))
+                        .toList();
     }
 }

@@ -1,37 +1,38 @@
 package dev.store.server.configuration.release;
 
-import java.util.ArrayList;
-import dev.store.server.configuration.content.schema.AttachedSchema;
 import com.google.protobuf.ByteString;
-import java.util.stream.Collectors;
-import java.util.Comparator;
+import dev.store.api.Limits;
+import dev.store.api.configuration.Harm;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigRelease;
 import dev.store.api.v1.ConfigReleaseChange;
 import dev.store.api.v1.ConfigReleaseStep;
-import dev.store.raft.v1.ConfigReleaseStepRecord;
 import dev.store.api.v1.ConfigSchema;
+import dev.store.raft.v1.ConfigReleaseStepRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;
+import dev.store.server.configuration.content.schema.AttachedSchema;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.configuration.Harm;
-import dev.store.api.Limits;
+import dev.store.server.configuration.model.StagedRelease;
+import dev.store.server.kernel.records.RecordCommand;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
-import dev.store.server.kernel.records.RecordCommand;
 import java.util.Set;
-import dev.store.server.configuration.model.StagedRelease;
-import dev.store.api.error.StoreException;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
 /** Adds one step to a staged release: it starts or continues the release's record, and keeps the step's changes for the promotion. */
 final class Staging {
     /** The size of a secret is withheld, so a change has it only as a multiple of this. */
-private static final int SECRET_UNIT = 16 << 10;
+    private static final int SECRET_UNIT = 16 << 10;
 
-private final Attempt attempt;
+    private final Attempt attempt;
 
     /** The release before this step. Its revision is 0 if the step starts it. */
     private final StagedRelease before;
@@ -53,17 +54,28 @@ private final Attempt attempt;
     private StagedRelease started(ConfigReleaseStep step) {
         String namespace = attempt.caller.namespace();
         List<StagedRelease> all = StagedRelease.all(attempt.view, namespace);
-        List<StagedRelease> finished = all.stream().filter(StagedRelease::isFinished).toList();
+        List<StagedRelease> finished =
+                all.stream().filter(StagedRelease::isFinished).toList();
         if (all.size() - finished.size() >= Limits.CONFIG_STAGED_RELEASES) {
-            throw new StoreException(ErrorCode.QUOTA_EXCEEDED, "unfinished staged releases in namespace " + namespace + ": "
-                    + Limits.CONFIG_STAGED_RELEASES + " (expected: fewer; wait for some, or abort them)");
+            throw new StoreException(
+                    ErrorCode.QUOTA_EXCEEDED,
+                    "unfinished staged releases in namespace " + namespace + ": " + Limits.CONFIG_STAGED_RELEASES
+                            + " (expected: fewer; wait for some, or abort them)");
         }
-        finished.reversed().stream().skip(Limits.CONFIG_STAGED_RELEASES - 1L).forEach(old -> expired.add(old.value().getId()));
-        // A backup lacks the later releases. Each of them used a revision, so their ids are below the restore's first one.
-        long id = Math.max(all.isEmpty() ? 1 : all.getLast().value().getId() + 1, attempt.context.headers().incarnation().firstRevision());
+        finished.reversed().stream()
+                .skip(Limits.CONFIG_STAGED_RELEASES - 1L)
+                .forEach(old -> expired.add(old.value().getId()));
+        // A backup lacks the later releases. Each of them used a revision, so their ids are below the restore's first
+        // one.
+        long id = Math.max(
+                all.isEmpty() ? 1 : all.getLast().value().getId() + 1,
+                attempt.context.headers().incarnation().firstRevision());
         ConfigEntry original = attempt.changes.originals().values().stream()
                 .max(Comparator.comparingLong(version -> version.getOrigin().getRevision()))
-                .orElse(ConfigEntry.newBuilder().setAuthor(attempt.changes.author()).setComment(attempt.changes.comment()).build());
+                .orElse(ConfigEntry.newBuilder()
+                        .setAuthor(attempt.changes.author())
+                        .setComment(attempt.changes.comment())
+                        .build());
         ConfigRelease release = ConfigRelease.newBuilder()
                 .setId(id)
                 .setStages(step.getStages())
@@ -79,12 +91,15 @@ private final Attempt attempt;
     }
 
     private StagedRelease continued(ConfigReleaseStep step) {
-        return attempt.stored.release(attempt.caller.namespace(), step.getRelease())
+        return attempt.stored
+                .release(attempt.caller.namespace(), step.getRelease())
                 .filter(release -> release.value().getState() == ConfigRelease.State.STATE_PREPARING
                         && release.value().getAppliedSteps() == step.getStep()
                         && release.value().getPrincipal().equals(attempt.caller.principal()))
-                .orElseThrow(() -> new StoreException(ErrorCode.VERSION_CONFLICT, "release " + step.getRelease()
-                        + " does not await step " + step.getStep() + " from you; it has been aborted, or another command continues it"));
+                .orElseThrow(() -> new StoreException(
+                        ErrorCode.VERSION_CONFLICT,
+                        "release " + step.getRelease() + " does not await step " + step.getStep()
+                                + " from you; it has been aborted, or another command continues it"));
     }
 
     ConfigRelease release() {
@@ -98,18 +113,31 @@ private final Attempt attempt;
 
     /** The schema changes of the earlier steps. */
     List<Edit> earlierSchemas() {
-        return earlier.stream().filter(ConfigReleaseChange::hasSchema)
-                .map(change -> ChangeSets.schema(name(change), change.getSchema(), change.getPreviousRevision(), false)).toList();
+        return earlier.stream()
+                .filter(ConfigReleaseChange::hasSchema)
+                .map(change -> ChangeSets.schema(name(change), change.getSchema(), change.getPreviousRevision(), false))
+                .toList();
     }
 
     Set<EntryName> earlierEntries() {
-        return earlier.stream().filter(change -> !change.hasSchema()).map(this::name).collect(Collectors.toSet());
+        return earlier.stream()
+                .filter(change -> !change.hasSchema())
+                .map(this::name)
+                .collect(Collectors.toSet());
     }
 
     /** The versions of the earlier steps, with plain content. */
     Map<EntryName, ConfigEntry> earlierVersions() {
-        return earlier.stream().filter(change -> !change.hasSchema()).collect(Collectors.toMap(this::name,
-                change -> attempt.context.secrets().open(attempt.stored, name(change), attempt.stored.version(name(change), change.getVersion()))));
+        return earlier.stream()
+                .filter(change -> !change.hasSchema())
+                .collect(Collectors.toMap(
+                        this::name,
+                        change -> attempt.context
+                                .secrets()
+                                .open(
+                                        attempt.stored,
+                                        name(change),
+                                        attempt.stored.version(name(change), change.getVersion()))));
     }
 
     private EntryName name(ConfigReleaseChange change) {
@@ -118,15 +146,24 @@ private final Attempt attempt;
 
     /** Records an effect of the step, and returns whether the step itself writes it. Schemas wait for the promotion. */
     boolean add(Effect effect) {
-        ConfigReleaseChange.Builder change = ConfigReleaseChange.newBuilder().setKey(effect.name().toKey());
+        ConfigReleaseChange.Builder change =
+                ConfigReleaseChange.newBuilder().setKey(effect.name().toKey());
         if (effect instanceof Effect.Version made) {
-EntryState state = made.before();
-ConfigEntry version = made.version();
+            EntryState state = made.before();
+            ConfigEntry version = made.version();
             ConfigEntry replaced = Objects.requireNonNullElse(state.current(), ConfigEntry.getDefaultInstance());
             own.addChanges(change.setVersion(version.getVersion())
                     .setDeletion(version.getDeleted())
                     .setPreviousVersion(state.newestNumber())
-                    .setPreviousBytes(replaced.getSecret() ? attempt.stored.sealedContent(state.name(), replaced.getVersion()).size() / SECRET_UNIT * SECRET_UNIT + SECRET_UNIT : replaced.getSizeBytes()));
+                    .setPreviousBytes(
+                            replaced.getSecret()
+                                    ? attempt.stored
+                                                            .sealedContent(state.name(), replaced.getVersion())
+                                                            .size()
+                                                    / SECRET_UNIT
+                                                    * SECRET_UNIT
+                                            + SECRET_UNIT
+                                    : replaced.getSizeBytes()));
         } else if (effect instanceof Effect.Schema(EntryName name, ConfigSchemaRecord schema)) {
             AttachedSchema attached = attempt.context.view().schema(name);
             ConfigSchema replaced = attached == null ? ConfigSchema.getDefaultInstance() : attached.toProto();
@@ -144,12 +181,17 @@ ConfigEntry version = made.version();
         Set<String> groups = new TreeSet<>(release.getGroupsList());
         own.getChangesList().forEach(change -> groups.add(change.getKey().getGroup()));
         expired.forEach(id -> command.delete(StagedRelease.key(id)).deleteAll(StagedRelease.stepsKey(id)));
-        before.replace(command, release.toBuilder()
-                        .setState(isLastStep() ? ConfigRelease.State.STATE_RUNNING : ConfigRelease.State.STATE_PREPARING)
-                        .setAppliedSteps(release.getAppliedSteps() + 1)
-                        .setPrincipal(Objects.requireNonNullElse(requester, release.getPrincipal()))
-                        .clearGroups()
-                        .addAllGroups(groups))
+        before.replace(
+                        command,
+                        release.toBuilder()
+                                .setState(
+                                        isLastStep()
+                                                ? ConfigRelease.State.STATE_RUNNING
+                                                : ConfigRelease.State.STATE_PREPARING)
+                                .setAppliedSteps(release.getAppliedSteps() + 1)
+                                .setPrincipal(Objects.requireNonNullElse(requester, release.getPrincipal()))
+                                .clearGroups()
+                                .addAllGroups(groups))
                 .put(StagedRelease.stepKey(release.getId(), release.getAppliedSteps()), own.build())
                 .thenRead(StagedRelease.key(release.getId()));
     }

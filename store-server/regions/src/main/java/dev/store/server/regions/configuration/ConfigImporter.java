@@ -268,7 +268,10 @@ final class ConfigImporter implements CopiedData.Importer {
                                             + (local.getStatus().isEmpty() ? "" : ": " + local.getStatus()));
                 } else if (trial.release().isUndecided()) {
                     trials.supersede(trial);
-report(trials.versions(trial), ConfigRelease.State.STATE_ABORTED, "newer versions arrived before it had passed");
+                    report(
+                            trials.versions(trial),
+                            ConfigRelease.State.STATE_ABORTED,
+                            "newer versions arrived before it had passed");
                 }
                 trying = true;
                 return false;

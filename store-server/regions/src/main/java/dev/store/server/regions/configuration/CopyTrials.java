@@ -1,13 +1,12 @@
 package dev.store.server.regions.configuration;
 
-import dev.store.server.configuration.model.EntryVersion;
-import java.util.stream.Stream;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigRelease.State;
 import dev.store.api.v1.ConfigStages;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
+import dev.store.server.configuration.model.EntryVersion;
 import dev.store.server.configuration.model.LocalRead;
 import dev.store.server.configuration.model.StagedRelease;
 import dev.store.server.configuration.release.ConfigContext;
@@ -20,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +108,10 @@ record CopyTrials(ConfigContext context, ImportFence fence) {
 
     /** The versions that an unfinished trial holds, without their content. */
     List<ConfigEntry> versions(Trial trial) {
-        return context.view().entriesOf(trial.release().id()).stream().flatMap(state -> Stream.ofNullable(state.canary())).map(EntryVersion::entry).toList();
+        return context.view().entriesOf(trial.release().id()).stream()
+                .flatMap(state -> Stream.ofNullable(state.canary()))
+                .map(EntryVersion::entry)
+                .toList();
     }
 
     /** Ends a trial whose versions the home has replaced. It blocks. */

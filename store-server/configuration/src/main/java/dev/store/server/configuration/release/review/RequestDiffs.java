@@ -1,14 +1,13 @@
 package dev.store.server.configuration.release.review;
 
-import dev.store.api.v1.ConfigReleaseStep;
-import dev.store.api.v1.ConfigRetention;
-import dev.store.server.configuration.release.Edit;
-import dev.store.api.plan.StageText;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.format.ConfigTypes;
+import dev.store.api.plan.StageText;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrayRule;
+import dev.store.api.v1.ConfigReleaseStep;
+import dev.store.api.v1.ConfigRetention;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ReviewDiff;
 import dev.store.api.v1.ReviewGrpc;
@@ -24,6 +23,7 @@ import dev.store.server.configuration.content.format.LineDiff;
 import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.release.Edit;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,9 +71,12 @@ final class RequestDiffs {
             case Edit.Attach attach -> schema(diff, attach.name(), attach.schema(), attach.forced());
             case Edit.Detach detach -> schema(diff, detach.name(), ByteString.EMPTY, false);
             case Edit.Retain retain -> retention(diff, retain);
-            case Edit.Purge _ -> diff.addDetails("Removes the deleted entry with all its versions, its own schema and its own retention.")
-                    .addDetails("The entry cannot be rolled back afterwards.");
-            case Edit.Put _, Edit.Restore _, Edit.Delete _, Edit.Canary _, Edit.EndCanary _ -> entry(diff, edit, baseVersion);
+            case Edit.Purge _ ->
+                diff.addDetails(
+                                "Removes the deleted entry with all its versions, its own schema and its own retention.")
+                        .addDetails("The entry cannot be rolled back afterwards.");
+            case Edit.Put _, Edit.Restore _, Edit.Delete _, Edit.Canary _, Edit.EndCanary _ ->
+                entry(diff, edit, baseVersion);
         }
         ConfigReleaseStep step = write.changes().step();
         if (step != null && step.getStages().getStagesCount() > 0) {
@@ -125,7 +128,7 @@ final class RequestDiffs {
         } else if (edit instanceof Edit.EndCanary) {
             diff.addDetails("Promotes canary version " + next.getVersion() + " to all instances.");
         } else if (edit instanceof Edit.Canary canary) {
-ConfigStartGrayRequest start = canary.request();
+            ConfigStartGrayRequest start = canary.request();
             String audience =
                     start.hasRule() ? instances(start.getRule()) : "the instances of the active canary release";
             diff.addDetails((start.hasDraft()
@@ -201,14 +204,11 @@ ConfigStartGrayRequest start = canary.request();
                 .map(value ->
                         StoredRequest.parse(ConfigSchemaRecord.parser(), value).getSchema())
                 .orElse(ByteString.EMPTY);
-        
+
         diff.addDetails(
                 next.isEmpty()
                         ? "Detaches the schema."
-                        : "Attaches a schema"
-                                + (forced
-                                        ? ", even if existing content violates it."
-                                        : "."));
+                        : "Attaches a schema" + (forced ? ", even if existing content violates it." : "."));
         unified(
                 diff,
                 old.isEmpty() ? NOTHING : "schema of " + target,
@@ -218,12 +218,12 @@ ConfigStartGrayRequest start = canary.request();
     }
 
     private void retention(ReviewDiff.Builder diff, Edit.Retain edit) {
-String old = row(edit.name(), RecordKind.CONFIG_POLICY)
+        String old = row(edit.name(), RecordKind.CONFIG_POLICY)
                 .map(value -> StoredRequest.parse(ConfigPolicyRecord.parser(), value))
                 .map(policy -> retention(policy.getMaxVersions(), policy.getMaxAgeMs()))
                 .orElse("the default");
         ConfigRetention kept = edit.retention();
-String next = kept == null ? "the default" : retention(kept.getMaxVersions(), kept.getMaxAgeMs());
+        String next = kept == null ? "the default" : retention(kept.getMaxVersions(), kept.getMaxAgeMs());
         diff.addDetails("Retention: " + old + " becomes " + next + ".");
     }
 

@@ -1,28 +1,33 @@
 package dev.store.server.configuration.release.staged;
 
-import java.util.BitSet;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigHealth;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigReleaseInstance;
 import dev.store.api.v1.ConfigStage;
-import java.util.stream.IntStream;
-import java.util.List;
-import com.google.common.collect.Lists;
 import dev.store.server.peer.v1.ReleaseSubscriber;
+import java.util.BitSet;
+import java.util.List;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
+
 /** Tests which instances a stage selects. */
 class StageSelectionTest {
-    private static final ConfigStage ONE = ConfigStage.newBuilder().setInstances(1).build();
+    private static final ConfigStage ONE =
+            ConfigStage.newBuilder().setInstances(1).build();
 
     private static ReleaseSubscriber subscriber(String id, ConfigHealth health, int... entries) {
         BitSet bits = new BitSet();
         IntStream.of(entries).forEach(bits::set);
         return ReleaseSubscriber.newBuilder()
-                .setStatus(ConfigReceipt.newBuilder().setInstance(ConfigInstance.newBuilder().setId(id)).setHealth(health))
+                .setStatus(ConfigReceipt.newBuilder()
+                        .setInstance(ConfigInstance.newBuilder().setId(id))
+                        .setHealth(health))
                 .setEntries(ByteString.copyFrom(bits.toByteArray()))
                 .build();
     }
@@ -41,17 +46,26 @@ class StageSelectionTest {
 
     @Test
     void aCountTestsEveryEntryOnThatManyInstances() {
-        assertThat(ids(new StageSelection(List.of(healthy("a/h/1", 0), healthy("b/h/1", 0), healthy("b/h/2", 0))).of(ONE, List.of()))).containsExactly("a/h/1");
-        assertThat(ids(new StageSelection(List.of(healthy("a/h/1", 0), healthy("b/h/1", 0, 1), healthy("c/h/1", 2))).of(ONE, List.of())))
+        assertThat(ids(new StageSelection(List.of(healthy("a/h/1", 0), healthy("b/h/1", 0), healthy("b/h/2", 0)))
+                        .of(ONE, List.of())))
+                .containsExactly("a/h/1");
+        assertThat(ids(new StageSelection(List.of(healthy("a/h/1", 0), healthy("b/h/1", 0, 1), healthy("c/h/1", 2)))
+                        .of(ONE, List.of())))
                 .containsExactly("b/h/1", "c/h/1");
     }
 
     @Test
     void aPercentageIsRoundedUpForEachServiceAndKeepsTheEarlierInstances() {
         StageSelection selection = new StageSelection(Stream.concat(
-                IntStream.range(10, 31).mapToObj(i -> healthy("a/h/" + i, 0)), Stream.of(healthy("b/h/1", 0), healthy("b/h/2", 0))).toList());
+                        IntStream.range(10, 31).mapToObj(i -> healthy("a/h/" + i, 0)),
+                        Stream.of(healthy("b/h/1", 0), healthy("b/h/2", 0)))
+                .toList());
 
-        assertThat(ids(selection.of(percent(10), List.of(ConfigReleaseInstance.newBuilder().setId("a/h/30").build()))))
+        assertThat(ids(selection.of(
+                        percent(10),
+                        List.of(ConfigReleaseInstance.newBuilder()
+                                .setId("a/h/30")
+                                .build()))))
                 .containsExactlyInAnyOrder("a/h/30", "a/h/10", "a/h/11", "b/h/1");
     }
 
@@ -63,6 +77,7 @@ class StageSelectionTest {
 
         assertThat(ids(mixed.of(ONE, List.of()))).containsExactly("a/h/3");
         assertThat(ids(mixed.of(percent(100), List.of()))).containsExactly("a/h/3", "a/h/2");
-        assertThat(ids(new StageSelection(List.of(critical)).of(ONE, List.of()))).containsExactly("a/h/1");
+        assertThat(ids(new StageSelection(List.of(critical)).of(ONE, List.of())))
+                .containsExactly("a/h/1");
     }
 }

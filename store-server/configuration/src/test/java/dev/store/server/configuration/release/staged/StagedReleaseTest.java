@@ -1,11 +1,13 @@
 package dev.store.server.configuration.release.staged;
 
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.BeforeEach;
+import static dev.store.server.testing.ConfigMessages.key;
+import static dev.store.server.testing.ConfigMessages.refused;
+import static dev.store.server.testing.ConfigMessages.typed;
+import static dev.store.server.testing.Fleet.stages;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.ByteString;
-import java.util.stream.Collectors;
+import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigDecideReleaseRequest;
 import dev.store.api.v1.ConfigEndGrayRequest;
@@ -15,35 +17,33 @@ import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigListGraysRequest;
 import dev.store.api.v1.ConfigListSchemasRequest;
-import dev.store.server.testing.ConfigMessages;
 import dev.store.api.v1.ConfigRelease;
+import dev.store.api.v1.ConfigRelease.State;
 import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigType;
-import org.junit.jupiter.params.provider.CsvSource;
-import dev.store.api.error.ErrorCode;
-import java.nio.file.Files;
+import dev.store.server.testing.ConfigMessages;
 import dev.store.server.testing.Fleet;
-import java.util.HashMap;
+import dev.store.server.testing.TestCluster;
 import java.io.IOException;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.params.ParameterizedTest;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import dev.store.server.testing.TestCluster;
-import org.junit.jupiter.api.TestInstance;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.UUID;
-import static org.assertj.core.api.Assertions.assertThat;
-import static dev.store.server.testing.ConfigMessages.key;
-import static dev.store.server.testing.ConfigMessages.refused;
-import static dev.store.server.testing.ConfigMessages.typed;
-import static dev.store.server.testing.Fleet.stages;
-
-import dev.store.api.v1.ConfigRelease.State;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests staged releases on three members, with instances on all of them. */
 @Tag("slow")
@@ -70,7 +70,9 @@ class StagedReleaseTest {
         namespace = "n" + UUID.randomUUID();
         fleet = new Fleet(namespace);
         // New entries without subscribers need no check.
-        assertThat(fleet.awaitEnd(config, fleet.release(config, OLD, stages(LONG_SOAK_MS))).getState()).isEqualTo(State.STATE_RELEASED);
+        assertThat(fleet.awaitEnd(config, fleet.release(config, OLD, stages(LONG_SOAK_MS)))
+                        .getState())
+                .isEqualTo(State.STATE_RELEASED);
         cluster.nodes().forEach(node -> fleet.start(node.channel(), "pay", 2, "pay"));
     }
 
@@ -85,7 +87,11 @@ class StagedReleaseTest {
     }
 
     private ConfigEntry newest(String entry) {
-        return config.get(ConfigGetRequest.newBuilder().setNamespace(namespace).setKey(key(entry)).build()).getEntry();
+        return config.get(ConfigGetRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setKey(key(entry))
+                        .build())
+                .getEntry();
     }
 
     private ConfigDecideReleaseRequest.Builder decision(long id) {
@@ -93,7 +99,9 @@ class StagedReleaseTest {
     }
 
     private void awaitAll(Map<String, String> contents) {
-        TestCluster.await("the contents everywhere", () -> fleet.apps().stream().allMatch(app -> app.states.getLast().equals(contents)));
+        TestCluster.await(
+                "the contents everywhere",
+                () -> fleet.apps().stream().allMatch(app -> app.states.getLast().equals(contents)));
     }
 
     private static Map<String, String> many(int value) {
@@ -102,7 +110,15 @@ class StagedReleaseTest {
 
     @Test
     void eachStageWaitsForItsGateAndEverySubscriberGetsAllChangesTogether() {
-        long id = fleet.release(config, Map.of("pay/a", "fee: ${pay/secret:fee}", "pay/secret", "fee: 2", "schema pay", "{\"required\": [\"fee\"]}"),
+        long id = fleet.release(
+                config,
+                Map.of(
+                        "pay/a",
+                        "fee: ${pay/secret:fee}",
+                        "pay/secret",
+                        "fee: 2",
+                        "schema pay",
+                        "{\"required\": [\"fee\"]}"),
                 stages(1).toBuilder().setGated(true).build());
 
         for (int stage = 1; stage <= 3; stage++) {
@@ -110,30 +126,49 @@ class StagedReleaseTest {
             fleet.await(config, id, release -> release.getAwaitsGate() && release.getStage() == current);
             assertThat(fleet.reachedBy("pay/secret")).hasSize(List.of(1, 3, 6).get(stage - 1));
             assertThat(newest("pay/a").getVersion()).isEqualTo(1);
-            refused(ErrorCode.VERSION_CONFLICT, () -> config.decideRelease(decision(id).setPassStage(current + 1).build()));
+            refused(
+                    ErrorCode.VERSION_CONFLICT,
+                    () -> config.decideRelease(
+                            decision(id).setPassStage(current + 1).build()));
             config.decideRelease(decision(id).setPassStage(stage).build());
         }
 
         assertThat(fleet.awaitEnd(config, id).getState()).isEqualTo(State.STATE_RELEASED);
         assertThat(newest("pay/a").getComment()).isEqualTo("git abc");
         refused(ErrorCode.CONFIG_NOT_FOUND, () -> newest("pay/gone"));
-        assertThat(config.listSchemas(ConfigListSchemasRequest.newBuilder().setNamespace(namespace).build()).getSchemasCount()).isEqualTo(1);
-        assertThat(fleet.apps()).allSatisfy(app -> assertThat(app.states).hasSize(2).first().isEqualTo(OLD));
-        refused(ErrorCode.VERSION_CONFLICT, () -> config.decideRelease(decision(id).setAbort("late").build()));
+        assertThat(config.listSchemas(ConfigListSchemasRequest.newBuilder()
+                                .setNamespace(namespace)
+                                .build())
+                        .getSchemasCount())
+                .isEqualTo(1);
+        assertThat(fleet.apps())
+                .allSatisfy(app -> assertThat(app.states).hasSize(2).first().isEqualTo(OLD));
+        refused(
+                ErrorCode.VERSION_CONFLICT,
+                () -> config.decideRelease(decision(id).setAbort("late").build()));
     }
 
     @ParameterizedTest
     @CsvSource({"reject, no such fee", "crash, has disappeared", "sick, became critical"})
     void aBadReleaseReachesOneInstanceAndIsUndone(String fault, String reason) {
-        long id = fleet.release(config, Map.of("pay/a", "fee: " + fault, "pay/new", "y: 1", "schema pay", "{}"), stages(LONG_SOAK_MS));
+        long id = fleet.release(
+                config, Map.of("pay/a", "fee: " + fault, "pay/new", "y: 1", "schema pay", "{}"), stages(LONG_SOAK_MS));
 
         ConfigRelease release = fleet.awaitEnd(config, id);
 
         assertThat(release.getState()).isEqualTo(State.STATE_ABORTED);
         assertThat(fleet.reachedBy(fault)).hasSize(1);
         assertThat(release.getStatus()).contains(reason, fleet.reachedBy(fault).getFirst());
-        assertThat(config.listSchemas(ConfigListSchemasRequest.newBuilder().setNamespace(namespace).build()).getSchemasCount()).isZero();
-        assertThat(config.listGrays(ConfigListGraysRequest.newBuilder().setNamespace(namespace).build()).getGraysList()).isEmpty();
+        assertThat(config.listSchemas(ConfigListSchemasRequest.newBuilder()
+                                .setNamespace(namespace)
+                                .build())
+                        .getSchemasCount())
+                .isZero();
+        assertThat(config.listGrays(ConfigListGraysRequest.newBuilder()
+                                .setNamespace(namespace)
+                                .build())
+                        .getGraysList())
+                .isEmpty();
         assertThat(newest("pay/gone").getVersion()).isEqualTo(1);
         if (!fault.equals("crash")) {
             awaitAll(OLD);
@@ -142,14 +177,18 @@ class StagedReleaseTest {
 
     @Test
     void troubleThatAllInstancesShareHoldsTheStageUntilItIsOver() {
-        long id = fleet.release(config, Map.of("pay/a", "fee: 2"), stages(1).toBuilder().setGated(true).build());
+        long id = fleet.release(
+                config,
+                Map.of("pay/a", "fee: 2"),
+                stages(1).toBuilder().setGated(true).build());
         fleet.await(config, id, ConfigRelease::getAwaitsGate);
 
         fleet.apps().forEach(app -> app.report(false));
         fleet.await(config, id, release -> release.getStatus().startsWith("held"));
         fleet.apps().forEach(app -> app.report(true));
 
-        assertThat(fleet.await(config, id, ConfigRelease::getAwaitsGate).getStage()).isEqualTo(1);
+        assertThat(fleet.await(config, id, ConfigRelease::getAwaitsGate).getStage())
+                .isEqualTo(1);
         assertThat(fleet.reachedBy("fee: 2")).hasSize(1);
     }
 
@@ -167,7 +206,9 @@ class StagedReleaseTest {
 
         config.decideRelease(decision(id).setAbort("no").build());
         assertThat(fleet.awaitEnd(config, id).getState()).isEqualTo(State.STATE_ABORTED);
-        assertThat(fleet.awaitEnd(config, fleet.release(config, many(2), stages(1))).getState()).isEqualTo(State.STATE_RELEASED);
+        assertThat(fleet.awaitEnd(config, fleet.release(config, many(2), stages(1)))
+                        .getState())
+                .isEqualTo(State.STATE_RELEASED);
 
         awaitAll(many(2));
         assertThat(fleet.apps()).allSatisfy(app -> assertThat(app.states).isSubsetOf(List.of(OLD, many(1), many(2))));
@@ -176,16 +217,27 @@ class StagedReleaseTest {
     @Test
     void aNewLeaderContinuesTheStageAndOtherWritersCannotTouchTheRelease() {
         long id = fleet.release(config, Map.of("pay/a", "fee: 2"), stages(LONG_SOAK_MS));
-        String canary = fleet.await(config, id, release -> release.getStage() == 1).getInstances(0).getId();
+        String canary = fleet.await(config, id, release -> release.getStage() == 1)
+                .getInstances(0)
+                .getId();
 
         cluster.handLeadershipTo(cluster.follower());
 
-        ConfigEndGrayRequest end = ConfigEndGrayRequest.newBuilder().setNamespace(namespace).setKey(key("pay/a")).build();
+        ConfigEndGrayRequest end = ConfigEndGrayRequest.newBuilder()
+                .setNamespace(namespace)
+                .setKey(key("pay/a"))
+                .build();
         refused(ErrorCode.GRAY_ACTIVE, () -> config.promoteGray(end));
         refused(ErrorCode.GRAY_ACTIVE, () -> config.abortGray(end));
         refused(ErrorCode.GRAY_ACTIVE, () -> fleet.release(config, Map.of("pay/a", "fee: 3"), stages(1)));
-        assertThat(refused(ErrorCode.GRAY_ACTIVE, () -> config.publish(ConfigMessages.release(typed("pay/gone", ConfigType.CONFIG_TYPE_YAML, "x: 2"))
-                .toBuilder().setNamespace(namespace).build()))).hasMessageContaining("release abort " + id);
+        assertThat(refused(
+                        ErrorCode.GRAY_ACTIVE,
+                        () -> config.publish(
+                                ConfigMessages.release(typed("pay/gone", ConfigType.CONFIG_TYPE_YAML, "x: 2"))
+                                        .toBuilder()
+                                        .setNamespace(namespace)
+                                        .build())))
+                .hasMessageContaining("release abort " + id);
         fleet.apps().stream().filter(app -> app.name.equals(canary)).forEach(app -> app.report(false));
         assertThat(fleet.awaitEnd(config, id).getStatus()).startsWith(canary + " was healthy");
     }
@@ -197,16 +249,24 @@ class StagedReleaseTest {
         fleet.awaitEnd(config, fleet.release(config, first, stages(1)));
         first.put("batch/job", "n: 2");
 
-        assertThat(fleet.awaitEnd(config, fleet.release(config, first, stages(1))).getStatus()).contains("--allow unchecked");
+        assertThat(fleet.awaitEnd(config, fleet.release(config, first, stages(1)))
+                        .getStatus())
+                .contains("--allow unchecked");
         assertThat(newest("batch/job").getVersion()).isEqualTo(1);
-        assertThat(fleet.awaitEnd(config, fleet.release(config, first, stages(1), "unchecked")).getState()).isEqualTo(State.STATE_RELEASED);
+        assertThat(fleet.awaitEnd(config, fleet.release(config, first, stages(1), "unchecked"))
+                        .getState())
+                .isEqualTo(State.STATE_RELEASED);
     }
 
     @Test
     void aReleaseDoesNotOverwriteASchemaThatAnotherWriterHasSetMeanwhile() {
         long id = fleet.release(config, Map.of("pay/a", "fee: 2", "schema pay", "{}"), stages(LONG_SOAK_MS));
 
-        config.setSchema(ConfigSetSchemaRequest.newBuilder().setNamespace(namespace).setGroup("pay").setSchema(ByteString.copyFromUtf8("{\"type\": \"object\"}")).build());
+        config.setSchema(ConfigSetSchemaRequest.newBuilder()
+                .setNamespace(namespace)
+                .setGroup("pay")
+                .setSchema(ByteString.copyFromUtf8("{\"type\": \"object\"}"))
+                .build());
 
         assertThat(fleet.awaitEnd(config, id).getStatus()).contains("schema of pay");
     }
@@ -214,18 +274,36 @@ class StagedReleaseTest {
     @Test
     void aMemberThatRestartsGivesEachInstanceTheSameVersionAsTheOthersDo() throws IOException {
         long id = fleet.release(config, Map.of("pay/a", "fee: 2"), stages(LONG_SOAK_MS));
-        String canary = fleet.await(config, id, release -> release.getStage() == 1).getInstances(0).getId();
+        String canary = fleet.await(config, id, release -> release.getStage() == 1)
+                .getInstances(0)
+                .getId();
 
         cluster.node(2).stop();
         cluster.restart(cluster.node(2));
         cluster.awaitReady();
 
-        ConfigGrpc.ConfigBlockingStub restarted = ConfigGrpc.newBlockingStub(cluster.node(2).channel());
+        ConfigGrpc.ConfigBlockingStub restarted =
+                ConfigGrpc.newBlockingStub(cluster.node(2).channel());
         for (boolean resolve : List.of(false, true)) {
-            ConfigGetRequest.Builder get = ConfigGetRequest.newBuilder().setNamespace(namespace).setKey(key("pay/a")).setResolve(resolve);
-            assertThat(restarted.get(get.setSeenBy(ConfigInstance.newBuilder().setId("other")).build()).getEntry().getVersion()).isEqualTo(1);
-            assertThat(restarted.get(get.setSeenBy(ConfigInstance.newBuilder().setId(canary)).build()).getEntry().getVersion()).isEqualTo(2);
-            refused(ErrorCode.CONFIG_NOT_FOUND, () -> restarted.get(get.setKey(key("pay/gone")).build()));
+            ConfigGetRequest.Builder get = ConfigGetRequest.newBuilder()
+                    .setNamespace(namespace)
+                    .setKey(key("pay/a"))
+                    .setResolve(resolve);
+            assertThat(restarted
+                            .get(get.setSeenBy(ConfigInstance.newBuilder().setId("other"))
+                                    .build())
+                            .getEntry()
+                            .getVersion())
+                    .isEqualTo(1);
+            assertThat(restarted
+                            .get(get.setSeenBy(ConfigInstance.newBuilder().setId(canary))
+                                    .build())
+                            .getEntry()
+                            .getVersion())
+                    .isEqualTo(2);
+            refused(
+                    ErrorCode.CONFIG_NOT_FOUND,
+                    () -> restarted.get(get.setKey(key("pay/gone")).build()));
         }
     }
 }
