@@ -9,11 +9,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /** Runs git in a directory of a repository. A failure is an error, because it must not pass for "nothing is ignored". */
@@ -36,14 +38,36 @@ final class Git {
         return run(directory, 1, Redirect.PIPE, List.of(arguments)).strip();
     }
 
-    static String run(Path directory, int highestCode, Redirect input, List<String> arguments) {
+    /** Runs git without the settings and the ignore list of the user and the machine, so that only the source decides. */
+    static String runIsolated(Path directory, int highestCode, Redirect input, List<String> arguments) {
+        // Git reads the default ignore list even without settings, and before 2.32 it does not know GIT_CONFIG_GLOBAL.
+        List<String> all = new ArrayList<>(List.of("-c", "core.excludesFile=/dev/null", "-c", "core.ignoreCase=false"));
+        all.addAll(arguments);
+        return run(directory, highestCode, input, all, environment -> {
+            environment.keySet().removeIf(name -> name.startsWith("GIT_"));
+            environment.putAll(Map.of("GIT_CONFIG_GLOBAL", "/dev/null", "GIT_CONFIG_NOSYSTEM", "1"));
+        });
+    }
+
+    private static String run(Path directory, int highestCode, Redirect input, List<String> arguments) {
+        return run(directory, highestCode, input, arguments, environment -> {
+            // In a git hook these name the hook's repository, which need not be that of the directory.
+            environment.keySet().removeAll(Set.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"));
+            environment.put("GIT_DISCOVERY_ACROSS_FILESYSTEM", "1");
+        });
+    }
+
+    private static String run(
+            Path directory,
+            int highestCode,
+            Redirect input,
+            List<String> arguments,
+            Consumer<Map<String, String>> environment) {
         List<String> command = new ArrayList<>(List.of("git", "--no-optional-locks", "-c", "core.fsmonitor=false"));
         command.addAll(arguments);
         ProcessBuilder builder =
                 new ProcessBuilder(command).directory(directory.toFile()).redirectInput(input);
-        // In a git hook these name the hook's repository, which need not be that of the directory.
-        builder.environment().keySet().removeAll(Set.of("GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE"));
-        builder.environment().put("GIT_DISCOVERY_ACROSS_FILESYSTEM", "1");
+        environment.accept(builder.environment());
         try {
             Process process = builder.start();
             try {

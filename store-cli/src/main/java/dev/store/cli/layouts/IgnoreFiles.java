@@ -41,10 +41,24 @@ final class IgnoreFiles implements Closeable {
                 .toList();
     }
 
+    /** Many users keep their personal list in {@code ~/.gitignore}, which is also above the directory. The search stops there. */
+    private static List<Path> withSharedRules(Path root) throws IOException {
+        List<Path> all = withRules(root);
+        String personal = Git.find(root, "config", "--path", "core.excludesFile");
+        if (!personal.isEmpty() && Files.exists(root.resolve(personal))) {
+            for (int i = 0; i < all.size(); i++) {
+                if (!all.get(i).equals(root) && Files.isSameFile(all.get(i).resolve(NAME), root.resolve(personal))) {
+                    return all.subList(i + 1, all.size());
+                }
+            }
+        }
+        return all;
+    }
+
     /** The ignored files of a directory. The rules above it count too, unless they ignore all of it, like a build's output. */
     static Set<String> inDirectory(Path root) throws IOException {
         try (IgnoreFiles git = new IgnoreFiles()) {
-            Path top = withRules(root).stream()
+            Path top = withSharedRules(root).stream()
                     .filter(above -> above.equals(root) || !git.ignoresAll(above, root))
                     .findFirst()
                     .orElse(root);
@@ -82,7 +96,7 @@ final class IgnoreFiles implements Closeable {
         List<String> all = new ArrayList<>(List.of(
                 "--git-dir=" + temporary.resolve("git").toAbsolutePath(), "--work-tree=" + top.toAbsolutePath()));
         all.addAll(List.of(arguments));
-        return Git.items(Git.run(directory, arguments[0].equals("check-ignore") ? 1 : 0, input, all));
+        return Git.items(Git.runIsolated(directory, arguments[0].equals("check-ignore") ? 1 : 0, input, all));
     }
 
     @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.e2e.released.InProcessCommand;
 import dev.store.harness.Cluster;
+import dev.store.harness.Distribution;
 import dev.store.harness.SharedCluster;
 import dev.store.harness.Shell;
 import dev.store.harness.StoreCommand;
@@ -166,6 +167,34 @@ class GitCheckoutsIT {
         assertThat(run(prune + "part.zip", 2)).contains("web/db: has the attribute export-ignore");
         assertThat(run(prune + "part.zip --group eu --group pay --layout groups", 0))
                 .contains("1 to delete");
+    }
+
+    @Test
+    void personalGitSettingsDoNotChangeAnArchiveOrACopy(Cluster cluster) throws IOException {
+        for (String file : List.of("default", "named", "variable", "UPPER.LOG")) {
+            write("copy/pay/" + file, "1");
+        }
+        write("copy/.gitignore", "*.log");
+        script("cd copy; commit; git archive -o ../all.zip HEAD; rm -r .git");
+        write("copy/pay/debug.log", "decrypted");
+        write("xdg/git/ignore", "default");
+        write(".gitignore", "named");
+        write("gitconfig", "[core]\nexcludesFile = " + directory + "/.gitignore\nignoreCase = true\n");
+        write("other", "variable");
+        StoreCommand process =
+                new StoreCommand(Distribution.find(), directory, Map.of("STORE_ENDPOINTS", cluster.endpoints()));
+
+        for (String apply : List.of(
+                "XDG_CONFIG_HOME=$PWD/xdg bin/store config apply all.zip",
+                "GIT_CONFIG_GLOBAL=$PWD/gitconfig bin/store config apply copy",
+                "GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=core.excludesFile GIT_CONFIG_VALUE_0=$PWD/other"
+                        + " GIT_LITERAL_PATHSPECS=1 bin/store config apply all.zip")) {
+            assertThat(process.shell(apply + " --dry-run --timeout 60s -n " + namespace)
+                            .output())
+                    .as(apply)
+                    .contains("4 to create")
+                    .doesNotContain("decrypted");
+        }
     }
 
     @Test
