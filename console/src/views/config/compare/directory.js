@@ -155,9 +155,10 @@ export class Directory {
         const pointer = String.fromCharCode(...bytes.subarray(0, LFS_POINTER.length)) === LFS_POINTER;
         if (pointer && (!declared || this.#files.has(".gitattributes")))
             throw new Error(`${path}: a Git LFS pointer. Run git lfs pull.`);
+        const encoding = this.#manifest.encodings.get(path);
         if (this.entries.get(name)?.content !== undefined)
             throw new Error(`${path}: a second file for the entry ${name}.`);
-        this.entries.set(name, { draft, content: contentOf(path, bytes, MAX_CONTENT_BYTES) });
+        this.entries.set(name, { draft, content: contentOf(path, bytes, MAX_CONTENT_BYTES, encoding) });
         if (!draft.secret) this.sent.push(path);
     }
 
@@ -262,18 +263,22 @@ function utf16([first, second]) {
 }
 
 /**
- * Returns UTF-8 in Base64. UTF-16 with a byte-order mark is converted, and all other text keeps its bytes.
+ * Returns UTF-8 in Base64. UTF-16 with a byte-order mark and a stated encoding are converted, and UTF-8 keeps its bytes.
  * @param {string} path
  * @param {Uint8Array} bytes
  * @param {number} limit
+ * @param {string} [encoding] from the manifest
  */
-function contentOf(path, bytes, limit) {
+function contentOf(path, bytes, limit, encoding) {
     let text = bytes;
     try {
-        const decoder = new TextDecoder(utf16(bytes), { fatal: true, ignoreBOM: !utf16(bytes) });
+        const decoder = new TextDecoder(encoding ?? utf16(bytes), { fatal: true, ignoreBOM: !utf16(bytes) });
         if (bytes.length <= limit) text = new TextEncoder().encode(decoder.decode(bytes));
     } catch (failure) {
-        throw new Error(`${path}: not UTF-8, and not UTF-16 with a byte-order mark.`, { cause: failure });
+        const problem = encoding ? `cannot be read as ${encoding}` : "not UTF-8, and not UTF-16 with a byte-order mark";
+        throw new Error(`${path}: ${problem}. Save it as UTF-8, or state its encoding in ${MANIFEST}.`, {
+            cause: failure,
+        });
     }
     if (text.length > limit) throw new Error(`${path}: larger than ${size(limit)}.`);
     return toBase64(text);

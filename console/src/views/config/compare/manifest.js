@@ -5,7 +5,7 @@ import { FORMATS, typeOf } from "../entry.js";
 /** @typedef {import("./plan.js").Draft} Draft */
 
 export const MANIFEST = "manifest.json";
-const ENTRY_FIELDS = "file group name type description labels secret version sha256 text_type guessed_type".split(" ");
+const ENTRY_FIELDS = "file group name type description labels secret encoding version sha256 text_type guessed_type".split(" ");
 const ALIASES = new Map(Object.entries({ yml: "yaml", txt: "text", env: "dotenv" }));
 
 /** @param {string} problem */
@@ -21,7 +21,7 @@ export function typeNamed(name) {
 }
 
 /**
- * Returns the drafts and the keys of the schemas, by file. A draft's key is empty where the layout decides it.
+ * Returns the drafts, the encodings and the keys of the schemas, by file. A draft's key is empty where the layout decides it.
  * @param {string} json
  */
 export function parseManifest(json) {
@@ -44,8 +44,10 @@ export function parseManifest(json) {
     const entries = new Map(listed.map((entry) => draftOf(object(entry, ENTRY_FIELDS))));
     if (entries.size < listed.length) throw invalid("lists a file twice");
     const schemas = attached.map((schema) => object(schema, ["file", "group", "name"]));
+    const encoded = listed.filter((entry) => entry.encoding !== undefined);
     return {
         entries,
+        encodings: new Map(encoded.map(({ file, encoding }) => [text(file), text(encoding)])),
         schemas: new Map(
             schemas.map(({ file, group, name }) => [text(file), { group: text(group), name: text(name) }]),
         ),

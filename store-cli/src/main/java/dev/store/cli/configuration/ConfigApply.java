@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -79,6 +80,9 @@ final class ConfigApply extends PlanCommand {
     @Nullable
     String commit;
 
+    @Mixin
+    final EncodingOption encoding = new EncodingOption();
+
     /** The skipped files that another layout might read. */
     private List<String> misplaced = List.of();
 
@@ -114,7 +118,7 @@ final class ConfigApply extends PlanCommand {
                     || !searchPaths.isEmpty()
                     || (layout == Layout.auto && SpringRepository.isRecognized(tree.paths()));
             List<String> empty = tree.emptyDirectories();
-            DirectoryReader reader = new DirectoryReader(tree, selection.secrets);
+            DirectoryReader reader = new DirectoryReader(tree, selection.secrets, encoding.ofDirectory());
             ConfigSet set = reader.read(spring ? new SpringRepository(searchPaths) : null);
             misplaced = tree.skipped().keySet().stream()
                     .filter(path -> tree.paths().contains(path)

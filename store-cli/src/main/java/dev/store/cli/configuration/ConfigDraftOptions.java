@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options that give the content and metadata of a new version. */
@@ -62,6 +63,9 @@ final class ConfigDraftOptions {
                     "Store the entry encrypted, now and in all later versions. Reading it needs the action reveal.")
     boolean secret;
 
+    @Mixin
+    final EncodingOption encoding = new EncodingOption();
+
     /** Builds the draft, with the content from the argument, the file or standard input. */
     ConfigDraft draft(Context context, String entry, @Nullable String content) throws IOException {
         if (content != null && file != null) {
@@ -72,12 +76,22 @@ final class ConfigDraftOptions {
                     "content: missing (expected: CONTENT, --file FILE, or - for standard input)");
         }
         String from = file != null ? file : "-".equals(content) ? "-" : null;
-        ByteString bytes = from == null
-                ? ByteString.copyFromUtf8(String.valueOf(content))
-                : Input.file(context, from, Limits.CONFIG_CONTENT_BYTES);
+        if (from == null && encoding.name != null) {
+            throw new IllegalArgumentException(
+                    "CONTENT and --encoding (expected: --file FILE, or - for standard input)");
+        }
+        ByteString bytes = from == null ? ByteString.copyFromUtf8(String.valueOf(content)) : read(context, from);
         ConfigDraft draft = draft(entry, bytes, from);
         ContentWarnings.envAsProperties(context, draft, from);
         return draft;
+    }
+
+    private ByteString read(Context context, String path) throws IOException {
+        return encoding.ofFile()
+                .toUtf8(
+                        path.equals("-") ? "standard input" : path,
+                        Input.file(context, path, Limits.CONFIG_CONTENT_BYTES),
+                        Limits.CONFIG_CONTENT_BYTES);
     }
 
     private ConfigDraft draft(String entry, ByteString bytes, @Nullable String from) {

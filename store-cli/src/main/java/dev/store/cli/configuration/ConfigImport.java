@@ -51,6 +51,9 @@ final class ConfigImport extends CallCommand {
     boolean dryRun;
 
     @Mixin
+    final EncodingOption encoding = new EncodingOption();
+
+    @Mixin
     final ForceOption force = new ForceOption();
 
     @Mixin
@@ -69,7 +72,7 @@ final class ConfigImport extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         ExportDirectory source = new ExportDirectory(Path.of(directory));
-        List<ConfigDraft> drafts = source.read();
+        List<ConfigDraft> drafts = source.read(encoding.ofDirectory());
         warnAboutFiles("skipped", source.skipped(), "GROUP/NAME files");
         warnAboutFiles("skipped, because git ignores it", source.ignored(), "a file that git tracks, or a secret");
         warnAboutFiles("not in " + ConfigManifest.NAME + ", imported under its file name", source.added(), "");

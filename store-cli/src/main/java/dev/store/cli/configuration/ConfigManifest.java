@@ -10,8 +10,10 @@ import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigType;
+import dev.store.cli.layouts.FileEncoding;
 import dev.store.cli.print.Json;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,6 +133,23 @@ final class ConfigManifest {
             throw malformed(e);
         }
         return drafts;
+    }
+
+    /** Returns the stated encodings by file name. Call it after {@link #drafts}, which reports a malformed manifest. */
+    Map<String, Charset> encodings() throws IOException {
+        Map<String, Charset> encodings = new HashMap<>();
+        for (JsonObject entry : read()) {
+            JsonElement name = entry.get("encoding");
+            if (name != null) {
+                encodings.put(
+                        text(entry, "file"), encoding(name.isJsonPrimitive() ? name.getAsString() : name.toString()));
+            }
+        }
+        return encodings;
+    }
+
+    static Charset encoding(String name) {
+        return FileEncoding.charset(NAME + ": encoding", name);
     }
 
     /** Returns the manifest's entries as JSON objects. */

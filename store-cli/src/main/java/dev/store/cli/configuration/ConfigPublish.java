@@ -93,6 +93,7 @@ final class ConfigPublish extends CallCommand {
             ConfigDraftOptions more = new ConfigDraftOptions();
             more.file = other.getValue();
             more.secret = options.secret;
+            more.encoding.name = options.encoding.name;
             ConfigDraft draft = more.draft(context, other.getKey(), null);
             request.addDrafts(draft);
         }

@@ -8,10 +8,12 @@ import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigType;
+import dev.store.cli.layouts.FileEncoding;
 import dev.store.cli.layouts.FileTree;
 import dev.store.cli.layouts.GroupDirectories;
 import dev.store.cli.layouts.NacosMetadata;
 import dev.store.cli.layouts.Placement;
+import dev.store.cli.layouts.RefusedFiles;
 import dev.store.cli.layouts.SpringRepository;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -19,6 +21,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -37,9 +40,12 @@ final class DirectoryReader {
     private final ConfigSet set = new ConfigSet();
     private final Map<String, String> ignoredSchemas = new TreeMap<>();
     private final List<String> namedSecrets;
+    private final FileEncoding defaultEncoding;
+    private final RefusedFiles refused = new RefusedFiles();
 
     /** @param namedSecrets the entries that are secret although the source does not say so */
-    DirectoryReader(FileTree tree, List<String> namedSecrets) throws IOException {
+    DirectoryReader(FileTree tree, List<String> namedSecrets, FileEncoding defaultEncoding) throws IOException {
+        this.defaultEncoding = defaultEncoding;
         this.namedSecrets = namedSecrets;
         this.tree = tree;
         this.manifest = ManifestDeclarations.read(tree);
@@ -52,23 +58,24 @@ final class DirectoryReader {
         for (String path : tree.paths()) {
             ConfigDraft declared = manifest.entries().get(path);
             if (declared != null && !declared.getKey().getName().isEmpty()) {
-                add(new Placement(
-                        declared.getKey().getGroup(), declared.getKey().getName(), List.of(path)));
+                ConfigKey key = declared.getKey();
+                refused.attempt(() -> add(new Placement(key.getGroup(), key.getName(), List.of(path))));
             } else if (path.startsWith(FileTree.SCHEMAS + "/")) {
-                addSchema(path);
+                refused.attempt(() -> addSchema(path));
             } else if (!METADATA.contains(path)) {
                 unplaced.add(path);
             }
         }
-        for (Placement placement : spring == null ? inGroups(unplaced) : spring.place(tree, unplaced)) {
+        for (Placement placement : spring == null ? inGroups(unplaced) : spring.place(tree, unplaced, refused)) {
             String problem = placement.problem();
             if (problem == null) {
-                add(placement);
+                refused.attempt(() -> add(placement));
             } else {
                 placement.files().forEach(file -> tree.skip(file, problem));
             }
         }
         noteMissingFiles();
+        refused.requireNone();
         return set;
     }
 
@@ -81,7 +88,7 @@ final class DirectoryReader {
         manifest.entries().forEach((path, declared) -> {
             if (declared.getSecret() && !tree.paths().contains(path)) {
                 // The file may have been renamed, and would then be published as plain text.
-                throw FileTree.invalid(
+                refused.add(
                         ConfigManifest.NAME,
                         "the file of the secret " + path
                                 + " is missing (expected: the file, or a manifest without it)");
@@ -125,25 +132,18 @@ final class DirectoryReader {
         }
         List<ByteString> contents = new ArrayList<>();
         for (String path : admitted) {
-            ByteString bytes = tree.head(path, Limits.CONFIG_CONTENT_BYTES);
-            if (FileTree.isBinary(bytes) && !manifest.entries().containsKey(path)) {
-                if (draft.getType() != ConfigType.CONFIG_TYPE_TEXT) {
-                    throw FileTree.invalid(path, "has a NUL (expected: UTF-8, or UTF-16 with a byte-order mark)");
-                }
-                tree.skip(path, "a binary file");
-                keep(draft);
-                return;
-            }
-            // An export lists its files, and is read whatever they hold.
-            if (FileTree.isLfsPointer(bytes)
-                    && (!manifest.entries().containsKey(path) || tree.paths().contains(".gitattributes"))) {
-                throw FileTree.invalid(path, "a Git LFS pointer (expected: the content; run `git lfs pull`)");
-            }
-            contents.add(FileTree.text(path, bytes, Limits.CONFIG_CONTENT_BYTES));
+            refused.attempt(() -> content(path, draft.getType()).ifPresent(contents::add));
+        }
+        if (contents.size() < admitted.size()) {
+            keep(draft);
+            return;
         }
         String files = String.join(" and ", admitted);
         ByteString content = contents.size() == 1 ? contents.get(0) : SpringRepository.join(key.getName(), contents);
-        draft.setContent(FileTree.text(files, content, Limits.CONFIG_CONTENT_BYTES));
+        if (content.size() > Limits.CONFIG_CONTENT_BYTES) {
+            throw FileTree.invalid(files, "too large (expected: at most " + Limits.CONFIG_CONTENT_BYTES + " bytes)");
+        }
+        draft.setContent(content);
         ConfigSet.Entry other = set.entries.put(ConfigText.name(key), ConfigSet.Entry.of(draft.build(), files));
         if (other != null && other.isKnown()) {
             throw FileTree.invalid(
@@ -151,6 +151,26 @@ final class DirectoryReader {
                     "would be " + ConfigText.name(key) + ", like " + other.file()
                             + " (expected: one file for each entry)");
         }
+    }
+
+    /** Returns the content as UTF-8, or empty if the file is skipped. */
+    private Optional<ByteString> content(String path, ConfigType type) throws IOException {
+        FileEncoding encoding =
+                defaultEncoding.overriddenBy(manifest.encodings().get(path));
+        ByteString bytes = tree.head(path, Limits.CONFIG_CONTENT_BYTES);
+        if (encoding.isBinary(bytes) && !manifest.entries().containsKey(path)) {
+            if (type != ConfigType.CONFIG_TYPE_TEXT) {
+                throw FileTree.invalid(path, "has a NUL, like UTF-16 without a byte-order mark; " + encoding.remedy());
+            }
+            tree.skip(path, "a binary file");
+            return Optional.empty();
+        }
+        // An export lists its files, and is read whatever they hold.
+        if (FileTree.isLfsPointer(bytes)
+                && (!manifest.entries().containsKey(path) || tree.paths().contains(".gitattributes"))) {
+            throw FileTree.invalid(path, "a Git LFS pointer (expected: the content; run `git lfs pull`)");
+        }
+        return Optional.of(encoding.toUtf8(path, bytes, Limits.CONFIG_CONTENT_BYTES));
     }
 
     /** A skipped file still counts as present, so that --prune keeps its entry. */

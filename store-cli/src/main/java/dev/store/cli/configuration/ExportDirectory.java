@@ -11,12 +11,15 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
+import dev.store.cli.layouts.FileEncoding;
 import dev.store.cli.layouts.FileTree;
 import dev.store.cli.layouts.NacosMetadata;
+import dev.store.cli.layouts.RefusedFiles;
 import dev.store.cli.layouts.SecretFiles;
 import dev.store.cli.layouts.WorkingTree;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** An export directory, which holds each entry as {@code GROUP/NAME.EXT} and the metadata in a manifest. */
@@ -156,11 +160,13 @@ final class ExportDirectory {
     }
 
     /** Reads all entries, ordered by name. */
-    List<ConfigDraft> read() throws IOException {
+    List<ConfigDraft> read(FileEncoding defaultEncoding) throws IOException {
         if (!Files.isDirectory(directory)) {
             throw new LocalFailure("LOCAL_FAILURE", "directory: " + directory + " does not exist", "", ExitCode.FAILED);
         }
         Map<String, ConfigDraft> known = manifest.drafts();
+        Map<String, Charset> encodings = manifest.encodings();
+        RefusedFiles refused = new RefusedFiles();
         boolean described = manifest.exists();
         List<ConfigDraft> drafts = new ArrayList<>();
         WorkingTree git = new WorkingTree(directory);
@@ -176,22 +182,22 @@ final class ExportDirectory {
                 ignored.add(relative);
                 continue;
             }
-            secrets.add(file, secret);
             if (draft == null) {
                 draft = draftWithoutManifest(group, file.getFileName().toString());
                 if (described) {
                     added.add(relative);
                 }
             }
-            drafts.add(draft.toBuilder()
-                    .setSecret(secret)
-                    .setContent(content(file))
-                    .build());
+            ConfigDraft.Builder entry = draft.toBuilder().setSecret(secret);
+            FileEncoding encoding = defaultEncoding.overriddenBy(encodings.get(relative));
+            refused.attempt(() -> {
+                secrets.add(file, secret);
+                drafts.add(entry.setContent(content(file, encoding)).build());
+            });
         }
-        if (!known.isEmpty()) {
-            throw new IllegalArgumentException(ConfigManifest.NAME + ": lists "
-                    + known.keySet().iterator().next() + " (expected: a file that exists)");
-        }
+        new TreeSet<>(known.keySet())
+                .forEach(file -> refused.add(ConfigManifest.NAME, "lists " + file + " (expected: a file that exists)"));
+        refused.requireNone();
         return drafts;
     }
 
@@ -253,14 +259,10 @@ final class ExportDirectory {
                 .build();
     }
 
-    private static ByteString content(Path file) throws IOException {
+    private static ByteString content(Path file, FileEncoding encoding) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(Limits.CONFIG_CONTENT_BYTES + 1);
-            if (bytes.length > Limits.CONFIG_CONTENT_BYTES) {
-                throw new IllegalArgumentException(
-                        file + ": more than " + Limits.CONFIG_CONTENT_BYTES + " bytes (expected: at most that size)");
-            }
-            return ByteString.copyFrom(bytes);
+            ByteString bytes = ByteString.copyFrom(in.readNBytes(Limits.CONFIG_CONTENT_BYTES + 1));
+            return encoding.toUtf8(file.toString(), bytes, Limits.CONFIG_CONTENT_BYTES);
         }
     }
 }

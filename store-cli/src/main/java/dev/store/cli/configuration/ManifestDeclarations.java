@@ -11,6 +11,7 @@ import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigType;
 import dev.store.cli.layouts.FileTree;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,8 +26,10 @@ import java.util.function.Predicate;
  *
  * @param entries the drafts without content, by file
  * @param schemas the schemas without content, by file
+ * @param encodings the stated encodings, by file
  */
-record ManifestDeclarations(Map<String, ConfigDraft> entries, Map<String, ConfigSchema> schemas) {
+record ManifestDeclarations(
+        Map<String, ConfigDraft> entries, Map<String, ConfigSchema> schemas, Map<String, Charset> encodings) {
     private static final int MAX_BYTES = 64 << 20;
     private static final List<String> ENTRY_FIELDS = List.of(
             "file",
@@ -36,6 +39,7 @@ record ManifestDeclarations(Map<String, ConfigDraft> entries, Map<String, Config
             "description",
             "labels",
             "secret",
+            "encoding",
             "version",
             "sha256",
             "text_type",
@@ -75,7 +79,7 @@ record ManifestDeclarations(Map<String, ConfigDraft> entries, Map<String, Config
     }
 
     static ManifestDeclarations parse(String text) {
-        ManifestDeclarations declared = new ManifestDeclarations(new TreeMap<>(), new TreeMap<>());
+        ManifestDeclarations declared = new ManifestDeclarations(new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
         JsonObject root;
         try {
             root = object(JsonParser.parseString(text), List.of("format", "entries", "schemas"));
@@ -127,6 +131,9 @@ record ManifestDeclarations(Map<String, ConfigDraft> entries, Map<String, Config
             } catch (IllegalArgumentException e) {
                 throw invalid(String.valueOf(e.getMessage()).replaceFirst("^--", ""));
             }
+        }
+        if (entry.has("encoding")) {
+            encodings.put(file, ConfigManifest.encoding(text(entry, "encoding", "")));
         }
         if (entry.has("labels")) {
             JsonObject labels = object(entry.get("labels"), List.of());

@@ -1,11 +1,9 @@
 package dev.store.cli.layouts;
 
 import com.google.protobuf.ByteString;
-import dev.store.api.text.FileText;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -234,7 +232,7 @@ public final class FileTree implements Closeable {
 
     /** Returns an error about a file, whose name may have any characters. */
     public static IllegalArgumentException invalid(String path, String problem) {
-        return new IllegalArgumentException((path + ": " + problem).replaceAll("\\p{Cc}", "?"));
+        return new RefusedFiles.Refusal((path + ": " + problem).replaceAll("\\p{Cc}", "?"));
     }
 
     /** Returns the paths in order. */
@@ -261,33 +259,12 @@ public final class FileTree implements Closeable {
 
     /** Reads a text file as UTF-8. UTF-16 with a byte-order mark is converted, and all other text keeps its bytes. */
     public ByteString text(String path, int maxBytes) throws IOException {
-        return text(path, head(path, maxBytes), maxBytes);
-    }
-
-    public static ByteString text(String path, ByteString bytes, int maxBytes) {
-        ByteString text = bytes;
-        if (bytes.size() <= maxBytes && !bytes.isValidUtf8()) {
-            try {
-                text = ByteString.copyFromUtf8(FileText.decode(bytes));
-            } catch (IllegalArgumentException e) {
-                throw invalid(path, String.valueOf(e.getMessage()));
-            }
-        }
-        if (text.size() > maxBytes) {
-            throw invalid(path, "too large (expected: at most " + maxBytes + " bytes)");
-        }
-        return text;
+        return FileEncoding.UNICODE.toUtf8(path, head(path, maxBytes), maxBytes);
     }
 
     /** Whether the bytes are what a checkout has in the place of a file that Git LFS has not downloaded. */
     public static boolean isLfsPointer(ByteString bytes) {
         return bytes.startsWith(LFS_POINTER);
-    }
-
-    /** Like git, takes a file with a NUL for binary. */
-    public static boolean isBinary(ByteString bytes) {
-        return !FileText.isUtf16(bytes)
-                && bytes.toString(StandardCharsets.ISO_8859_1).indexOf(0) >= 0;
     }
 
     public void skip(String path, String reason) {

@@ -2,6 +2,7 @@ package dev.store.cli.layouts;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.text.FileText;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -61,7 +62,7 @@ public final class SpringRepository {
     }
 
     /** Chooses the entries of some files of a tree, and marks the others as skipped. */
-    public List<Placement> place(FileTree tree, Collection<String> paths) {
+    public List<Placement> place(FileTree tree, Collection<String> paths, RefusedFiles refused) throws IOException {
         List<Placement> placements = new ArrayList<>();
         Map<String, List<Candidate>> byStem = new TreeMap<>();
         for (String path : paths) {
@@ -76,7 +77,9 @@ public final class SpringRepository {
                 }
             }
         }
-        byStem.values().forEach(candidates -> placements.addAll(merge(candidates)));
+        for (List<Candidate> candidates : byStem.values()) {
+            refused.attempt(() -> placements.addAll(merge(candidates)));
+        }
         return placements;
     }
 

@@ -100,7 +100,7 @@ class DirectoryReaderTest {
         assertThat(contents(read(root))).containsEntry("pay/a.yaml", "a: ü");
 
         Files.writeString(root.resolve("pay/a.yaml"), "a: ü", StandardCharsets.ISO_8859_1);
-        assertThatThrownBy(() -> read(root)).hasMessageContaining("pay/a.yaml: line 1: byte 0xfc");
+        assertThatThrownBy(() -> read(root)).hasMessageContaining("pay/a.yaml: line 1 is not valid UTF-8");
         Files.writeString(root.resolve("pay/a.yaml"), "a: 1", StandardCharsets.UTF_16LE);
         assertThatThrownBy(() -> read(root)).hasMessageContaining("pay/a.yaml: has a NUL");
     }
@@ -191,7 +191,7 @@ class DirectoryReaderTest {
 
     private ConfigSet read(Path source) throws IOException {
         try (FileTree tree = FileTree.open(source)) {
-            ConfigSet set = new DirectoryReader(tree, List.of())
+            ConfigSet set = new DirectoryReader(tree, List.of(), new EncodingOption().ofDirectory())
                     .read(SpringRepository.isRecognized(tree.paths()) ? new SpringRepository(List.of()) : null);
             skipped.clear();
             skipped.putAll(tree.skipped());

@@ -21,6 +21,7 @@ import dev.store.api.v1.ResponseHeader;
 import dev.store.cli.CommandRun;
 import dev.store.cli.ScriptedMember;
 import dev.store.cli.error.ExitCode;
+import dev.store.cli.layouts.FileEncoding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -92,7 +93,9 @@ class ExportDirectoryTest {
 
     private List<String> names(String from) throws IOException {
         return new ExportDirectory(directory.resolve(from))
-                .read().stream().map(draft -> ConfigText.name(draft.getKey())).toList();
+                .read(FileEncoding.UNICODE).stream()
+                        .map(draft -> ConfigText.name(draft.getKey()))
+                        .toList();
     }
 
     @Test
@@ -216,7 +219,7 @@ class ExportDirectoryTest {
 
         assertThat(directory.resolve("g/a.env")).exists();
         assertThat(directory.resolve("manifest.json")).content().doesNotContain("\"type\":\"dotenv\"");
-        assertThat(new ExportDirectory(directory).read())
+        assertThat(new ExportDirectory(directory).read(FileEncoding.UNICODE))
                 .extracting(draft -> draft.getKey().getName() + " " + ConfigText.type(draft.getType()) + " "
                         + ConfigText.type(draft.getGuessedType()))
                 .containsExactlyInAnyOrder("a dotenv text", "b.env text dotenv", "c.env text text", "d.ini text ini");
@@ -242,7 +245,7 @@ class ExportDirectoryTest {
         written.finish("");
         Files.writeString(directory.resolve("out/pay/new.json"), "{}");
 
-        var drafts = new ExportDirectory(directory.resolve("out")).read();
+        var drafts = new ExportDirectory(directory.resolve("out")).read(FileEncoding.UNICODE);
 
         assertThat(drafts)
                 .extracting(draft -> draft.getKey().getName())
@@ -322,7 +325,9 @@ class ExportDirectoryTest {
     @Test
     void aFileWithoutAManifestKeepsTheMetadataOfItsEntry() throws IOException {
         Files.writeString(Files.createDirectory(directory.resolve("pay")).resolve("flags"), "{}");
-        assertThat(new ExportDirectory(directory).read()).singleElement().matches(ConfigDraft::getKeepMetadata);
+        assertThat(new ExportDirectory(directory).read(FileEncoding.UNICODE))
+                .singleElement()
+                .matches(ConfigDraft::getKeepMetadata);
     }
 
     @Test
