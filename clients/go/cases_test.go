@@ -108,6 +108,7 @@ func TestPickCases(t *testing.T) {
 type valueCase struct {
 	Type, Content string
 	Documents     json.RawMessage
+	Values        json.RawMessage // Only for several documents that have values.
 }
 
 func TestValueCases(t *testing.T) {
@@ -125,6 +126,14 @@ func TestValueCases(t *testing.T) {
 			var only any
 			f.ok(config.DecodeExact(&only))
 			f.equal(only, want[0])
+		} else if c.Values != nil {
+			var common, wantCommon any
+			expected = json.NewDecoder(bytes.NewReader(c.Values))
+			expected.UseNumber()
+			f.ok(errors.Join(expected.Decode(&wantCommon), config.DecodeExact(&common)))
+			f.equal(common, wantCommon)
+		} else {
+			f.equal(errors.Is(config.Decode(new(any)), store.ErrInvalidArgument), true)
 		}
 	})
 }

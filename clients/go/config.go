@@ -41,11 +41,12 @@ func (c Config) Content() string { return string(c.message().GetContent()) }
 
 // Decode stores the content in v by the rules of json.Unmarshal. It also follows `yaml` and `toml` tags, and reads a
 // time.Duration from a string such as "30s". The cluster converts YAML, TOML, INI, properties and dotenv entries to JSON.
-// The last three have only strings, so a numeric field needs the tag `json:",string"`.
-func (c Config) Decode(v any) error { return c.decode(c.onlyDocument(), v, false) }
+// The last three have only strings, so a numeric field needs the tag `json:",string"`. Of YAML with Spring profile
+// documents, Decode reads the documents without a condition.
+func (c Config) Decode(v any) error { return c.decode(c.values(), v, false) }
 
 // DecodeExact is like Decode, but stores a number in an interface as a json.Number. A float64 rounds integers above 2^53.
-func (c Config) DecodeExact(v any) error { return c.decode(c.onlyDocument(), v, true) }
+func (c Config) DecodeExact(v any) error { return c.decode(c.values(), v, true) }
 
 // DecodeDocuments is like DecodeExact, but stores each document of a YAML entry in the slice that v points to. An entry
 // of another structured type is one document.
@@ -70,11 +71,12 @@ func (c Config) documents() (all []json.RawMessage) {
 	return slices.DeleteFunc(all, func(document json.RawMessage) bool { return string(document) == "null" })
 }
 
-func (c Config) onlyDocument() []byte {
-	if all := c.documents(); len(all) == 1 {
+func (c Config) values() []byte {
+	all := c.documents()
+	if len(all) == 1 {
 		return all[0]
 	}
-	return nil
+	return commonValues(all)
 }
 
 func (c Config) message() *pb.ConfigEntry {

@@ -24,6 +24,8 @@ def test_values(admin, case):
     assert version.documents() == expected
     if len(expected) == 1:
         assert version.document() == expected[0]
+    elif "values" in case:
+        assert version.document() == case["values"]
     else:
         with pytest.raises(ValueError, match="documents"):
             version.document()

@@ -5,6 +5,8 @@ from collections.abc import Mapping
 from dataclasses import KW_ONLY, dataclass, field
 from typing import Any, Literal, NamedTuple
 
+from ._profiles import common_values
+
 
 class Entry(NamedTuple):
     """A key with its value. `version` counts the puts since its creation, and `lease` is 0 if it has none."""
@@ -137,11 +139,18 @@ class ConfigVersion:
         return self._parse()
 
     def document(self) -> Any:
-        """Like `data`, but ignores empty YAML documents, and raises ValueError if several others remain."""
+        """Like `data`, but ignores empty YAML documents.
+
+        For YAML with Spring profile documents, it returns the values of the documents without a condition. It raises
+        ValueError for any other YAML with several documents.
+        """
         documents = self.documents()
-        if len(documents) > 1:
+        if len(documents) <= 1:
+            return documents[0] if documents else None
+        values = common_values(documents)
+        if values is None:
             raise ValueError(f"{self.group}/{self.name} has {len(documents)} documents; use documents()")
-        return documents[0] if documents else None
+        return values
 
     def documents(self) -> list[Any]:
         """Returns the parsed documents that are not empty. Only YAML can have more than one."""

@@ -353,7 +353,7 @@ class RefreshTest {
         String unusual = "a \u0085 \u2028\u007f😀";
         config.publish(Draft.of(
                                 "spring/shop.json",
-                                "{\n\t\"url\"\n\t:\"a\\/b\\\\/\\\" :\",\t\"text\":\"" + unusual + "\"}")
+                                "{\n\t\"url\"\n\t:\"a\\/b\\\\/\\\" :\",\t\"text\":\"" + unusual + "\", // \"c\n}")
                         .as(ConfigFormat.JSON))
                 .join();
         try (ConfigurableApplicationContext running = start("running")) {

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import dev.store.api.Internal;
 import dev.store.api.format.Assignments;
 import dev.store.api.format.ConfigTypes;
+import dev.store.api.format.JsonComments;
+import dev.store.api.format.ProfileDocuments;
 import dev.store.api.format.SyntaxException;
 import dev.store.api.text.FileText;
 import dev.store.api.text.ListText;
@@ -41,7 +43,7 @@ public final class ConfigValues {
     }
 
     private static ConfigValues json(ByteString json) {
-        String text = text(json);
+        String text = JsonComments.blank(text(json));
         return new ConfigValues(JsonParser.parse(text), text);
     }
 
@@ -58,6 +60,9 @@ public final class ConfigValues {
         if (documents.size() == 1) {
             return documents.get(0); // A final "---" starts an empty document.
         }
+        if (documents.size() > 1) {
+            return withoutProfile(entry, documents);
+        }
         if (entry.getType() == ConfigType.CONFIG_TYPE_JSON) {
             return json(entry.getContent());
         }
@@ -70,6 +75,20 @@ public final class ConfigValues {
         throw new IllegalStateException("content of " + ConfigName.of(entry.getKey()) + " is "
                 + ConfigFormat.of(entry.getType()).name().toLowerCase(Locale.ROOT)
                 + " (expected: json, properties, ini or dotenv, or yaml or toml from a subscription or structured())");
+    }
+
+    private static ConfigValues withoutProfile(ConfigEntry entry, List<ConfigValues> documents) {
+        ProfileDocuments typed =
+                ProfileDocuments.of(documents.stream().map(ConfigValues::tree).toList());
+        ProfileDocuments written = ProfileDocuments.of(
+                documents.stream().map(ConfigValues::written).toList());
+        if (typed == null || written == null) {
+            throw new IllegalStateException("content of " + ConfigName.of(entry.getKey()) + " has " + documents.size()
+                    + " documents (expected: one, or Spring profile documents); use documents()");
+        }
+        ConfigValues values = new ConfigValues(typed.values(List.of()), documents.getFirst().json);
+        values.written = written.values(List.of());
+        return values;
     }
 
     /** The documents of an entry that are not empty. Only YAML can have more than one. */

@@ -177,6 +177,8 @@ public final class ConfigVersion {
      * Typed access to JSON, properties, INI and dotenv content. It also works for YAML and TOML if the version comes from a
      * subscription or from {@link ConfigClient#structured}.
      *
+     * <p>For YAML with Spring profile documents, these are the values of the documents without a condition.
+     *
      * @throws IllegalStateException if the content is not available in structured form
      */
     public ConfigValues values() {

@@ -1,4 +1,4 @@
-/** Internal: the INI and dotenv formats, which the server and the clients must read in the same way. */
+/** Internal: the formats that the server and the clients must read in the same way. */
 @Internal
 @NullMarked
 package dev.store.api.format;

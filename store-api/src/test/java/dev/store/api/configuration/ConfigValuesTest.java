@@ -55,6 +55,17 @@ class ConfigValuesTest {
     }
 
     @Test
+    void jsonWithCommentsIsReadWithoutTheServersHelp() {
+        ConfigValues values = ConfigValues.of(ConfigEntry.newBuilder()
+                .setType(ConfigType.CONFIG_TYPE_JSON)
+                .setContent(ByteString.copyFromUtf8("{ // seconds\n\"a\": [1.10, /* 2 */],}"))
+                .build());
+
+        assertThat(values.list("a")).hasSize(1);
+        assertThat(values.string("a[0]")).contains("1.10");
+    }
+
+    @Test
     void invalidJsonIsRejectedWithItsPosition() {
         for (String bad : new String[] {
             "", "{", "[1,", "{\"a\"}", "\"x", "tru", "1 2", "[1]]", "\"\\x\"", "\"\\u12\"", "--", "[".repeat(600)

@@ -1,6 +1,12 @@
 package dev.store.cli.configuration;
 
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.ToNumberPolicy;
+import com.google.protobuf.ByteString;
 import dev.store.api.format.ConfigTypes;
+import dev.store.api.format.ProfileDocuments;
+import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
 import dev.store.api.v1.ConfigGetResponse;
 import dev.store.api.v1.ConfigGrpc;
@@ -11,6 +17,7 @@ import dev.store.cli.command.ReadFlags;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -85,13 +92,7 @@ final class ConfigGet extends CallCommand {
                             + response.getEntry().getVersion() + " is a deletion");
             return ExitCode.OK;
         }
-        if (tree && response.getEntry().getJson().isEmpty()) {
-            throw new IllegalArgumentException("--tree: content of type "
-                    + ConfigText.type(ConfigTypes.of(response.getEntry()))
-                    + " (expected: json, single-document yaml, toml, properties, ini or dotenv,"
-                    + " within the limits for structured content)");
-        }
-        var content = tree ? response.getEntry().getJson() : response.getEntry().getContent();
+        var content = tree ? tree(response.getEntry()) : response.getEntry().getContent();
         if (!context.terminal().out()) {
             content.writeTo(context.out());
             return ExitCode.OK;
@@ -99,5 +100,29 @@ final class ConfigGet extends CallCommand {
         String text = ConfigText.escapeForTerminal(context, content.toStringUtf8());
         context.print(text.endsWith("\n") ? text : text + "\n");
         return ExitCode.OK;
+    }
+
+    private static ByteString tree(ConfigEntry entry) {
+        if (!entry.getJson().isEmpty()) {
+            return entry.getJson();
+        }
+        Gson gson = new GsonBuilder()
+                .setObjectToNumberStrategy(ToNumberPolicy.LAZILY_PARSED_NUMBER)
+                .serializeNulls()
+                .disableHtmlEscaping()
+                .create();
+        ProfileDocuments documents = entry.getJsonDocuments().isEmpty()
+                ? null
+                : ProfileDocuments.of(gson.fromJson(entry.getJsonDocuments().toStringUtf8(), List.class));
+        if (documents == null) {
+            throw new IllegalArgumentException("--tree: content of type " + ConfigText.type(ConfigTypes.of(entry))
+                    + " (expected: json, yaml with one document or with Spring profile documents, toml, properties,"
+                    + " ini or dotenv, within the limits for structured content)");
+        }
+        try {
+            return ByteString.copyFromUtf8(gson.toJson(documents.values(List.of())));
+        } catch (IllegalStateException e) {
+            throw new IllegalArgumentException("--tree: " + e.getMessage(), e);
+        }
     }
 }

@@ -277,6 +277,7 @@ public final class ExecCommand extends StreamCommand {
         }
         List<String> source = new ArrayList<>(List.of(inputs.client().calls().namespace(), prefix));
         source.addAll(entries);
+        inputs.profiles().forEach(profile -> source.add("profile " + profile));
         return new VariableCache(cacheDirectory, source, cacheSecrets, log);
     }
 

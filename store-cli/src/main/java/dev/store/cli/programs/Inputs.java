@@ -29,6 +29,7 @@ final class Inputs implements AutoCloseable {
 
     private final StoreClient client;
     private final ConfigInstance instance;
+    private final List<String> profiles;
     private final Duration timeout;
     private final Consumer<String> log;
     private final Map<String, Feed> feeds = new HashMap<>();
@@ -42,9 +43,10 @@ final class Inputs implements AutoCloseable {
     @GuardedBy("this")
     private final Set<String> denials = new HashSet<>();
 
-    Inputs(StoreClient client, ConfigInstance instance, Duration timeout, Consumer<String> log) {
+    Inputs(StoreClient client, ConfigInstance instance, List<String> profiles, Duration timeout, Consumer<String> log) {
         this.client = client;
         this.instance = instance;
+        this.profiles = profiles;
         this.timeout = timeout;
         this.log = log;
     }
@@ -55,6 +57,11 @@ final class Inputs implements AutoCloseable {
 
     ConfigInstance instance() {
         return instance;
+    }
+
+    /** The active Spring profiles. */
+    List<String> profiles() {
+        return profiles;
     }
 
     Duration timeout() {

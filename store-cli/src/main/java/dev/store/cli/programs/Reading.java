@@ -1,7 +1,6 @@
 package dev.store.cli.programs;
 
 import dev.store.api.client.Keys;
-import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.ConfigValues;
 import dev.store.api.configuration.ConfigVersion;
 import dev.store.api.configuration.StagedConfig.Snapshot;
@@ -60,23 +59,9 @@ final class Reading {
     /** The value at a key of a structured entry, with numbers as they were written. The empty key gives all values. */
     Optional<Object> value(ConfigVersion version, String key) {
         return ConfigValues.find(
-                values.computeIfAbsent(version.name().toString(), _ -> written(version))
+                values.computeIfAbsent(version.name().toString(), _ -> EntryValues.of(version, inputs.profiles()))
                         .orElse(null),
                 key);
-    }
-
-    private static Optional<Object> written(ConfigVersion version) {
-        try {
-            return version.values()
-                    .findWritten("")
-                    .map(all ->
-                            version.format() == ConfigFormat.YAML ? WrittenNumbers.restore(all, version.text()) : all);
-        } catch (IllegalStateException e) {
-            throw new Rejection(
-                    "entry " + version.name() + " has no keys (expected: one document in a format such as yaml,"
-                            + " json, properties or dotenv)",
-                    "");
-        }
     }
 
     private Optional<ConfigVersion> read(String name) {

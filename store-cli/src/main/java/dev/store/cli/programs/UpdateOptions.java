@@ -10,6 +10,7 @@ import dev.store.cli.configuration.ConfigIdentity;
 import dev.store.cli.print.Text;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
@@ -38,6 +39,16 @@ final class UpdateOptions {
     @Nullable
     String maxDelay;
 
+    @Option(
+            names = "--profile",
+            paramLabel = "NAME",
+            split = ",",
+            order = 19,
+            description =
+                    "Active Spring profile, for YAML entries with profile documents; may be repeated. Default: only"
+                            + " the documents without a condition.")
+    List<String> profiles = new ArrayList<>();
+
     @Mixin
     final ConfigIdentity identity = new ConfigIdentity();
 
@@ -57,7 +68,12 @@ final class UpdateOptions {
         if (instance.getId().isEmpty()) {
             instance = instance.toBuilder().setId(HostName.of(command.context)).build();
         }
-        return new Inputs(client, instance, Duration.ofMillis(command.cluster.timeoutMillis()), log(command.context));
+        return new Inputs(
+                client,
+                instance,
+                profiles.stream().map(String::strip).toList(),
+                Duration.ofMillis(command.cluster.timeoutMillis()),
+                log(command.context));
     }
 
     /** Prints messages to standard error. They can quote values, so control characters are escaped. */

@@ -6,6 +6,7 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Compose;
@@ -26,20 +27,30 @@ final class WrittenNumbers {
             .setMaxAliasesForCollections(Integer.MAX_VALUE)
             .build();
 
+    private static final Set<String> NULLS = Set.of("", "~", "null", "Null", "NULL");
+
     /** The fields of each mapping, with those that it merges. Aliases can lead to one mapping many times. */
     private final IdentityHashMap<MappingNode, Map<String, Node>> fields = new IdentityHashMap<>();
 
     private WrittenNumbers() {}
 
-    /** Returns the values of a YAML text, with a string in place of each number that is spelled in another way. */
-    static @Nullable Object restore(Object values, String yaml) {
+    /**
+     * Returns the documents of a YAML text, with a string in place of each number that is spelled in another way.
+     *
+     * @param documents the values of the documents that are not empty
+     */
+    static List<@Nullable Object> restore(List<?> documents, String yaml) {
         try {
-            for (Node document : new Compose(SETTINGS).composeAllFromString(yaml)) {
-                if (!(document instanceof ScalarNode scalar && scalar.getValue().isEmpty())) {
-                    return new WrittenNumbers().restore(values, document);
+            WrittenNumbers numbers = new WrittenNumbers();
+            List<@Nullable Object> restored = new ArrayList<>();
+            for (Node node : new Compose(SETTINGS).composeAllFromString(yaml)) {
+                boolean empty =
+                        node instanceof ScalarNode scalar && scalar.isPlain() && NULLS.contains(scalar.getValue());
+                if (!empty && restored.size() < documents.size()) {
+                    restored.add(numbers.restore(documents.get(restored.size()), node));
                 }
             }
-            return values;
+            return restored;
         } catch (YamlEngineException e) {
             // The parser's message would quote the content, which may be secret.
             throw new Rejection("the spelling of the numbers in a YAML entry cannot be read", "");

@@ -108,6 +108,8 @@ class ClientCasesTest {
             }
             if (expected.size() == 1) {
                 assertThat(tree(version.values())).isEqualTo(expected.get(0));
+            } else if (given.has("values")) {
+                assertThat(tree(version.values())).isEqualTo(given.get("values"));
             } else {
                 assertThatThrownBy(version::values).isInstanceOf(IllegalStateException.class);
             }

@@ -1,15 +1,17 @@
 package dev.store.spring.config;
 
+import dev.store.api.format.JsonComments;
 import java.util.HexFormat;
 
 /**
- * Rewrites valid JSON so that Spring Boot's parser for YAML 1.1 reads the same values. That parser rejects an escaped slash,
+ * Rewrites valid JSON so that Spring Boot's parser for YAML 1.1 reads the same values. That parser rejects comments, an escaped slash,
  * tabs between tokens and a line break before a colon, and it rejects or folds some characters outside ASCII.
  */
 final class JsonAsYaml {
     private JsonAsYaml() {}
 
-    static String of(String json) {
+    static String of(String content) {
+        String json = JsonComments.blank(content);
         StringBuilder yaml = new StringBuilder(json.length());
         boolean inString = false;
         boolean escaped = false;

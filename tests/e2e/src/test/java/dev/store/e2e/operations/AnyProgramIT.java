@@ -284,6 +284,21 @@ class AnyProgramIT {
     }
 
     @Test
+    void everydayFilesHaveValues() {
+        publish("app/shop.yml", "db: {host: common, port: 007}\n---\nspring.profiles: eu-west\ndb.host: eu");
+
+        StoreCommand.Result result = store.shell("""
+                set -e; export STORE_TIMEOUT=60s
+                printf '{"a": "\\xfc", // b\n}' | bin/store config publish app/a.json - --encoding ISO-8859-1 >/dev/null
+                bin/store exec --entry app/shop.yml --entry app/a.json -- printenv DB_HOST A
+                bin/store exec --entry app/shop.yml --profile eu-west -- printenv DB_HOST DB_PORT
+                bin/store config get app/shop.yml --tree
+                """);
+
+        assertThat(result.output()).isEqualTo("common\nü\neu\n007\n{\"db\":{\"host\":\"common\",\"port\":7}}");
+    }
+
+    @Test
     void aLateCrashRejectsACanaryAndLeavesTheCacheAsItWas() throws Exception {
         Process exec = start(
                 "exec",

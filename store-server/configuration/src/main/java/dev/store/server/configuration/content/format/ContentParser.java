@@ -5,6 +5,7 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
+import dev.store.api.format.JsonComments;
 import dev.store.api.internal.WorkBudget;
 import dev.store.api.text.FileText;
 import dev.store.api.v1.ConfigType;
@@ -56,7 +57,7 @@ public final class ContentParser {
     }
 
     /**
-     * Parses content into a tree. Returns null for text, XML and multi-document YAML.
+     * Parses content into a tree. Returns null for text, XML, and several YAML documents that are no {@link ProfileTree}.
      *
      * @throws StoreException with {@code CONTENT_MALFORMED} if the content is not well-formed
      */
@@ -68,13 +69,21 @@ public final class ContentParser {
         }
     }
 
-    /** Like {@link #tree}, but YAML numbers and booleans keep their original spelling. */
+    /**
+     * Like {@link #tree}, for content that the members themselves act on, such as a traffic policy. YAML numbers and booleans keep
+     * their original spelling. JSON must be strict and YAML one document, because members of release 0.4.0 read nothing else.
+     */
     public static @Nullable JsonNode verbatimTree(EntryName entry, ConfigType type, ByteString content) {
         JsonNode tree = tree(entry, type, content);
+        if (tree == null || tree instanceof ProfileTree) {
+            return null;
+        }
         try {
-            return tree == null || type != ConfigType.CONFIG_TYPE_YAML
-                    ? tree
-                    : YamlContent.parseAsWritten(FileText.withoutMark(utf8(content)));
+            return switch (type) {
+                case CONFIG_TYPE_JSON -> JsonContent.parse(FileText.withoutMark(utf8(content)));
+                case CONFIG_TYPE_YAML -> YamlContent.parseAsWritten(FileText.withoutMark(utf8(content)));
+                default -> tree;
+            };
         } catch (Malformed e) {
             throw malformed(entry, type, e);
         }
@@ -100,13 +109,19 @@ public final class ContentParser {
         }
     }
 
+    /** Like {@link #treeIfAny}, but null if the tree would leave out documents. */
+    static @Nullable JsonNode wholeTreeIfAny(ConfigType type, ByteString content) {
+        JsonNode tree = treeIfAny(type, content);
+        return tree instanceof ProfileTree ? null : tree;
+    }
+
     /** Like {@link #treeIfAny}, but YAML numbers and booleans keep their original spelling. */
     public static @Nullable JsonNode verbatimTreeIfAny(ConfigType type, ByteString content) {
         if (type != ConfigType.CONFIG_TYPE_YAML) {
             return treeIfAny(type, content);
         }
         try {
-            return YamlContent.only(YamlContent.documents(FileText.withoutMark(utf8(content)), true));
+            return YamlContent.tree(YamlContent.documents(FileText.withoutMark(utf8(content)), true));
         } catch (Malformed e) {
             return null;
         }
@@ -133,7 +148,7 @@ public final class ContentParser {
         String text = FileText.withoutMark(utf8(content));
         try {
             return switch (type) {
-                case CONFIG_TYPE_JSON -> JsonContent.parse(text);
+                case CONFIG_TYPE_JSON -> JsonContent.parse(JsonComments.blank(text));
                 case CONFIG_TYPE_YAML -> YamlContent.parse(text);
                 case CONFIG_TYPE_TOML -> TomlContent.parse(text);
                 case CONFIG_TYPE_PROPERTIES -> {

@@ -68,7 +68,7 @@ public final class JsonCache {
 
     /** Converts content to JSON; empty if it has no JSON form. */
     static ByteString of(ConfigEntry entry) {
-        JsonNode tree = ContentParser.treeIfAny(ConfigTypes.of(entry), entry.getContent());
+        JsonNode tree = ContentParser.wholeTreeIfAny(ConfigTypes.of(entry), entry.getContent());
         ByteString json = tree == null ? null : JsonContent.write(tree, Limits.CONFIG_TREE_BYTES);
         return json == null ? ByteString.EMPTY : json;
     }

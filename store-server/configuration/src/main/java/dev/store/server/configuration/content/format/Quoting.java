@@ -1,5 +1,6 @@
 package dev.store.server.configuration.content.format;
 
+import dev.store.api.format.JsonComments;
 import dev.store.api.v1.ConfigType;
 import org.jspecify.annotations.Nullable;
 
@@ -29,8 +30,7 @@ interface Quoting {
 
     static Quoting of(ConfigType type, String content) {
         return switch (type) {
-            // In well-formed JSON, a placeholder can only be inside a string.
-            case CONFIG_TYPE_JSON -> (start, end, value) -> escaped(value.text);
+            case CONFIG_TYPE_JSON -> json(content);
             case CONFIG_TYPE_YAML -> YamlQuoting.of(content);
             case CONFIG_TYPE_TOML -> new TomlQuoting(content);
             case CONFIG_TYPE_PROPERTIES -> new PropertiesQuoting(content);
@@ -39,6 +39,12 @@ interface Quoting {
                 throw new IllegalArgumentException(type + " needs AssignmentsRewriter");
             case CONFIG_TYPE_TEXT, UNRECOGNIZED -> (start, end, value) -> value.text;
         };
+    }
+
+    /** In well-formed JSON, a placeholder is in a string or in a comment. A value could end a comment, so it is not inserted there. */
+    private static Quoting json(String content) {
+        String strict = JsonComments.blank(content);
+        return (start, end, value) -> strict.charAt(start) == ' ' ? content.substring(start, end) : escaped(value.text);
     }
 
     /** Escapes a string for use in double quotes. The result is valid in JSON, TOML and YAML. */

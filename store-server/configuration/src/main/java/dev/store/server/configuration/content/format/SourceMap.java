@@ -3,6 +3,7 @@ package dev.store.server.configuration.content.format;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.format.Assignments;
+import dev.store.api.format.JsonComments;
 import dev.store.api.text.FileText;
 import dev.store.api.v1.ConfigType;
 import java.util.HashMap;
@@ -43,10 +44,10 @@ public record SourceMap(int line, int column, Map<String, SourceMap> children) {
         String text = FileText.withoutMark(content.toStringUtf8());
         SourceMap root = at(1, 1);
         switch (type) {
-            case CONFIG_TYPE_JSON -> json(text, root);
+            case CONFIG_TYPE_JSON -> json(JsonComments.blank(text), root);
             case CONFIG_TYPE_YAML -> {
                 for (Node document : new Compose(YamlContent.SETTINGS).composeAllFromString(text)) {
-                    root.children.putAll(yaml(document, new IdentityHashMap<>()));
+                    yaml(document, new IdentityHashMap<>()).forEach(root.children::putIfAbsent);
                 }
             }
             case CONFIG_TYPE_TOML -> toml(text, root);

@@ -34,14 +34,18 @@ final class YamlContent {
 
     private YamlContent() {}
 
-    /** Parses a single document; returns null if there are several. */
+    /** Parses the content into its {@link #tree}. */
     static @Nullable JsonNode parse(String text) throws ContentParser.Malformed {
-        return only(documents(text));
+        return tree(documents(text));
     }
 
-    /** The only document; null if there are several. */
-    static @Nullable JsonNode only(List<JsonNode> documents) {
-        return documents.size() > 1 ? null : documents.isEmpty() ? NullNode.getInstance() : documents.get(0);
+    /** The only document, or a {@link ProfileTree}; null for any other sequence of documents. */
+    static @Nullable JsonNode tree(List<JsonNode> documents) {
+        return switch (documents.size()) {
+            case 0 -> NullNode.getInstance();
+            case 1 -> documents.getFirst();
+            default -> ProfileTree.of(documents);
+        };
     }
 
     /** Parses each document into a tree. */

@@ -2,6 +2,7 @@ package dev.store.server.configuration.content.format;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
+import dev.store.api.format.JsonComments;
 import dev.store.api.text.FileText;
 import dev.store.api.v1.ConfigType;
 import java.util.Map;
@@ -100,13 +101,11 @@ final class YamlQuoting implements Quoting {
             return isPlain((first ? "" : "x") + text + (last ? "" : "x")) ? text : null;
         }
         if (value.wholeOf() != null && content.strip().length() == end - start) {
-            // The placeholder is the whole document, so insert the other entry's content unchanged.
-            return text;
+            // The placeholder is the whole document, so insert the other entry's content. YAML has other comments than
+            // JSON.
+            return value.wholeOf() == ConfigType.CONFIG_TYPE_JSON ? JsonComments.blank(text) : text;
         }
-        ConfigType type = value.wholeOf() == null || value.wholeOf() == ConfigType.CONFIG_TYPE_TEXT
-                ? ConfigType.CONFIG_TYPE_JSON
-                : value.wholeOf();
-        JsonNode tree = ContentParser.treeIfAny(type, ByteString.copyFromUtf8(text));
+        JsonNode tree = structure(value);
         if (tree != null && tree.isContainer()) {
             // Null if alias expansion makes the tree too large.
             return TreePath.text(tree, Limits.VALUE_BYTES);
@@ -117,6 +116,18 @@ final class YamlQuoting implements Quoting {
                 && SpringCompatibilityCheck.isUnambiguous(text)
                 && (!value.secretString() || (YamlScalars.keepsText(text) && SpringCompatibilityCheck.keepsText(text)));
         return unquoted ? text : '"' + Quoting.escaped(text) + '"';
+    }
+
+    /** Parses a whole entry by its type. Any other value is a structure only if it is strict JSON. */
+    private static @Nullable JsonNode structure(Value value) {
+        ByteString content = ByteString.copyFromUtf8(value.text());
+        ConfigType type = value.wholeOf();
+        if (type != null && type != ConfigType.CONFIG_TYPE_TEXT) {
+            return ContentParser.wholeTreeIfAny(type, content);
+        }
+        return JsonComments.blank(value.text()).equals(value.text())
+                ? ContentParser.treeIfAny(ConfigType.CONFIG_TYPE_JSON, content)
+                : null;
     }
 
     /** Whether a string parses to itself without quotes. */

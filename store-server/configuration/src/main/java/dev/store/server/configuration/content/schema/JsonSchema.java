@@ -18,6 +18,7 @@ import dev.store.api.internal.WorkBudget;
 import dev.store.api.text.RegexText;
 import dev.store.server.configuration.content.format.ContentParser;
 import dev.store.server.configuration.content.format.JsonContent;
+import dev.store.server.configuration.content.format.ProfileTree;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.kernel.json.LenientJson;
 import java.lang.ref.SoftReference;
@@ -139,7 +140,31 @@ public final class JsonSchema {
     /** Like the other overload, with a name for the content in that error. */
     public List<Violation> violations(String name, JsonNode content) {
         return WorkBudget.limit(
-                "validating " + name + " against its schema", WorkBudget.STEPS, () -> evaluate(content));
+                "validating " + name + " against its schema", WorkBudget.STEPS, () -> evaluateWithProfiles(content));
+    }
+
+    /** The common values must satisfy the schema by themselves, and together with each profile document. */
+    private List<Violation> evaluateWithProfiles(JsonNode content) {
+        List<Violation> common = evaluate(content);
+        if (!common.isEmpty() || !(content instanceof ProfileTree profiles)) {
+            return common;
+        }
+        return profiles.conditionalDocuments()
+                .mapToObj(number -> evaluate(profiles, number))
+                .filter(found -> !found.isEmpty())
+                .findFirst()
+                .orElse(List.of());
+    }
+
+    private List<Violation> evaluate(ProfileTree profiles, int number) {
+        String where = " (with document " + number + ")";
+        try {
+            return evaluate(profiles.withDocument(number)).stream()
+                    .map(found -> new Violation(found.path(), found.reason() + where, found.property()))
+                    .toList();
+        } catch (IllegalStateException e) {
+            return List.of(new Violation("", ConfigRequests.abbreviate(String.valueOf(e.getMessage())) + where));
+        }
     }
 
     private List<Violation> evaluate(JsonNode content) {

@@ -1,6 +1,7 @@
 package dev.store.server.configuration.content.spring;
 
 import dev.store.api.Limits;
+import dev.store.api.format.JsonComments;
 import dev.store.server.kernel.json.JsonMappers;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +30,7 @@ public final class SpringJson {
 
     /** Returns the properties as one document, or no document for {@code null}. */
     public static List<Map<String, Property>> read(String json, BiConsumer<String, Property> listener) {
-        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), json)) {
+        try (JsonParser parser = JSON.createParser(ObjectReadContext.empty(), JsonComments.blank(json))) {
             SpringJson reader = new SpringJson(parser, listener);
             JsonToken first = parser.nextToken();
             if (first != null && first != JsonToken.VALUE_NULL) {

@@ -1,5 +1,6 @@
 package dev.store.server.configuration.delivery.spring;
 
+import dev.store.api.format.ProfileExpression;
 import dev.store.server.configuration.content.spring.ImportLocation;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -27,11 +27,13 @@ class ContentParserFuzzTest {
     private static final Map<ConfigType, List<String>> SAMPLES = Map.of(
             ConfigType.CONFIG_TYPE_JSON,
                     List.of(
-                            "{\"db\": {\"hosts\": [\"a\", \"b\"], \"port\": 5.10e3, \"on\": true}, \"x\": null, \"é\": \"\\u00e9\"}"),
+                            "{\"db\": {\"hosts\": [\"a\", \"b\"], \"port\": 5.10e3, \"on\": true}, \"x\": null, \"é\": \"\\u00e9\"}",
+                            "// c \"\n{\"a\": [1, /* d */ \"//\\\"\",],\r\n} /**/"),
             ConfigType.CONFIG_TYPE_YAML,
                     List.of(
                             "base: &b {x: 1, y: ~}\ne: {<<: *b, z: 0x1F}\nlist:\n  - !Ref a\n  - |\n    two\n    lines\n",
-                            "--- # one\na: 'it''s'\nb: \"\\t\"\n? [k]\n: >-\n  folded\n  text\n...\n"),
+                            "--- # one\na: 'it''s'\nb: \"\\t\"\n? [k]\n: >-\n  folded\n  text\n...\n",
+                            "a: {b: 1, l: [~]}\n---\nspring: {profiles: [x]}\na: 2\n---\na.b: 03\na: {c: {}}\n"),
             ConfigType.CONFIG_TYPE_TOML,
                     List.of(
                             "a = 1_000\n[db]\nport = 5.10\nat = 2026-01-02T03:04:05Z\n[[s]]\nn = \"x\"\nt = '''\ny'''\ni = {a = [1, 2]}\n"),

@@ -37,7 +37,7 @@ class ContentParserTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "JSON       | '{\"a\":1,}'              | 1",
+                "JSON       | '{\"a\":1,,}'             | 1",
                 "JSON       | '{\"a\":1,\n\"a\":2}'     | 2",
                 "JSON       | '{} x'                    | 1",
                 "JSON       | ''                        | 1",

@@ -262,7 +262,7 @@ class FormatsTest {
         assertThatThrownBy(() -> tree(ConfigType.CONFIG_TYPE_JSON, "{\"a\": NaN}"))
                 .hasMessageContaining("NaN")
                 .hasMessageNotContaining("JsonReadFeature");
-        assertThatThrownBy(() -> tree(ConfigType.CONFIG_TYPE_JSON, "// shop\n{}"))
+        assertThatThrownBy(() -> tree(ConfigType.CONFIG_TYPE_JSON, "/ shop\n{}"))
                 .hasMessageContaining("comment? (expected: well-formed json)");
     }
 

@@ -1,10 +1,12 @@
-package dev.store.server.configuration.delivery.spring;
+package dev.store.api.format;
 
+import dev.store.api.Internal;
 import java.util.Collection;
 import java.util.StringTokenizer;
 
 /** Evaluates a Spring profile expression, such as {@code prod & !(eu | us)}. Mixing {@code &} and {@code |} needs parentheses. */
-final class ProfileExpression {
+@Internal
+public final class ProfileExpression {
     private static final int MAX_DEPTH = 50;
     private static final String OPERATORS = "()&|!";
 
@@ -23,7 +25,7 @@ final class ProfileExpression {
      *
      * @throws IllegalArgumentException if the expression is malformed
      */
-    static boolean matches(String expression, Collection<String> profiles) {
+    public static boolean matches(String expression, Collection<String> profiles) {
         ProfileExpression parser = new ProfileExpression(expression, profiles);
         boolean matches = parser.sequence(0);
         require(parser.token.isEmpty());
