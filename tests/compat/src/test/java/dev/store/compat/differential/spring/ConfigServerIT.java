@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -27,6 +28,7 @@ class ConfigServerIT {
     private static final String V1 = "application/vnd.spring-cloud.config-server.v1+json";
     private static final String V2 = "application/vnd.spring-cloud.config-server.v2+json";
     private static final String BINARY = "application/octet-stream";
+    private static final Pattern BRACKETS = Pattern.compile("\\[([^\\]]*)]");
     private static final Set<String> SHORT_FORM_APPLICATIONS =
             Set.of("precedence", "scalars", "documents", "groups", "imports");
     private static final Repository SPECIAL_APPLICATIONS = new Repository(
@@ -160,18 +162,25 @@ class ConfigServerIT {
 
     @Test
     void theListedDifferencesExist() {
-        pair.add(List.of(Repository.of(
-                "differences",
-                Map.of(
-                        "utf8.properties", "greeting=Grüße\n",
-                        "missing.yml", "spring.config.import: none.yml\n",
-                        "secret.yml", "password: '{cipher}0123abcd'\n",
-                        "formats.json", "{\"a\": 1}",
-                        "escapes.yml", "path: 'C:\\data'\n",
-                        "reference.yml", "host: ${spring/application.yml:host}\n",
-                        "spellings.yml", "spring.config.activate: {onProfile: dev, on-profile: prod}\n",
-                        "numbers.yml", "list: [{1: one}]\n",
-                        "tagged.yml", "day: !!timestamp 2026-01-02\n"))));
+        pair.add(List.of(
+                Repository.of(
+                        "differences",
+                        Map.of(
+                                "utf8.properties", "greeting=Grüße\n",
+                                "missing.yml", "spring.config.import: none.yml\n",
+                                "secret.yml", "password: '{cipher}0123abcd'\n",
+                                "formats.json", "{\"a\": 1}",
+                                "escapes.yml", "path: 'C:\\data'\n",
+                                "reference.yml", "host: ${spring/application.yml:host}\n",
+                                "spellings.yml", "spring.config.activate: {onProfile: dev, on-profile: prod}\n",
+                                "numbers.yml", "list: [{1: one}]\n",
+                                "tagged.yml", "day: !!timestamp 2026-01-02\n")),
+                Repository.of(
+                        "names",
+                        Map.of(
+                                "brackets.yml", "limits: {'[api.example]': 1}\n",
+                                "dash.yml", "a: 1\n",
+                                "dash-eu-west.yml", "b: 2\n"))));
 
         differs("spring-properties-encoding", "utf8/default/differences", ANY);
         differs("spring-missing-import", "missing/default/differences", ANY);
@@ -183,6 +192,8 @@ class ConfigServerIT {
         differs("spring-yaml-tags", "tagged/default/differences", ANY);
         differs("spring-keys-in-lists", "numbers/default/differences", ANY);
         differs("spring-two-spellings", "spellings/prod/differences", ANY);
+        differs("spring-bracket-keys", "names/brackets-default.json", ANY);
+        differs("spring-profile-dash", "names/dash-eu-west.json", ANY);
         differs("spring-directories", "shop/prod/main/sub/file.txt", ANY);
         differs("spring-master", "shop/prod/master", ANY);
         differs("spring-accept", "shop/prod", V1);
@@ -200,11 +211,39 @@ class ConfigServerIT {
             String file = repository.label() + "/" + request.replace('/', '-');
             boolean allForms = FuzzSettings.isLong()
                     || request.equals(repository.requests().get(0));
-            boolean equal = same("GET", request + "/" + repository.label(), V2) && (!allForms || sameFiles(file));
+            boolean equal = same("GET", request + "/" + repository.label(), V2)
+                    && (!allForms || hasKeyInBrackets(request + "/" + repository.label()) || sameFiles(file));
             if (!equal && repository.label().startsWith("random")) {
                 System.out.println(repository.label() + " has the files " + repository.files());
             }
         }
+    }
+
+    /** Whether a property source has brackets that are no index of a list, which is the difference spring-bracket-keys. */
+    private static boolean hasKeyInBrackets(String path) {
+        ConfigResponse response = ConfigResponse.send("GET", pair.storeUrl() + "/" + path, V2);
+        if (response.status() != 200) {
+            return false;
+        }
+        return JsonParser.parseString(response.body())
+                .getAsJsonObject()
+                .getAsJsonArray("propertySources")
+                .asList()
+                .stream()
+                .map(source ->
+                        source.getAsJsonObject().getAsJsonObject("source").keySet())
+                .anyMatch(names -> names.stream().anyMatch(name -> hasKeyInBrackets(name, names)));
+    }
+
+    private static boolean hasKeyInBrackets(String name, Set<String> names) {
+        return BRACKETS.matcher(name).results().anyMatch(key -> {
+            if (!key.group(1).matches("0|[1-9][0-9]{0,8}")) {
+                return true;
+            }
+            int index = Integer.parseInt(key.group(1));
+            String previous = name.substring(0, key.start()) + "[" + (index - 1) + "]";
+            return index > 0 && names.stream().noneMatch(other -> other.startsWith(previous));
+        });
     }
 
     private boolean sameFiles(String path) {

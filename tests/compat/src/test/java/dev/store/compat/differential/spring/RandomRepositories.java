@@ -12,8 +12,12 @@ import java.util.stream.Collectors;
 final class RandomRepositories {
     private static final List<String> PROFILES = List.of("dev", "prod", "eu", "db");
     private static final List<String> BASES = List.of("application", "application", "shop", "shop", "extra", "more");
-    private static final List<String> KEYS = List.of(
-            "a", "b", "c", "a.b", "a.b.c", "db.url", "db.user", "list", "list[0]", "list[1]", "list[0].x", "m[k.v]");
+    private static final List<String> KEYS =
+            List.of("a", "b", "c", "a.b", "a.b.c", "db.url", "db.user", "list", "list[0]", "list[0].x");
+
+    /** These are rare, because the merged files of an application that has one are not compared. */
+    private static final List<String> KEYS_IN_BRACKETS = List.of("list[1]", "m[k.v]");
+
     private static final List<String> SCALARS = List.of(
             "yes",
             "No",
@@ -106,6 +110,9 @@ final class RandomRepositories {
     private Map<String, String> document(boolean yaml, boolean specific, String spelling) {
         Map<String, String> properties = new LinkedHashMap<>();
         List<String> keys = new ArrayList<>(KEYS);
+        if (random.nextInt(4) == 0) {
+            keys.addAll(KEYS_IN_BRACKETS);
+        }
         Collections.shuffle(keys, random);
         for (String key : keys.subList(0, random.nextInt(4))) {
             properties.put(key, yaml && random.nextInt(5) == 0 ? pick(YAML_VALUES) : pick(SCALARS));

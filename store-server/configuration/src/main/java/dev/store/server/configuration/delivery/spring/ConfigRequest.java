@@ -1,6 +1,7 @@
 package dev.store.server.configuration.delivery.spring;
 
 import dev.store.api.text.PrintableText;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -36,6 +37,7 @@ record ConfigRequest(String application, String profile, String label, ResponseF
     static final int MAX_APPLICATIONS = 8;
     static final int MAX_PROFILES = 16;
     static final int MAX_LABELS = 8;
+    static final int MAX_PROFILE_DASHES = 8;
 
     /** Spring's escape for a slash inside a path segment. */
     private static final String SLASH = "(_)";
@@ -121,6 +123,25 @@ record ConfigRequest(String application, String profile, String label, ResponseF
         return SpringErrors.notFound("path: " + SpringService.PATH + PrintableText.of(path)
                 + " (expected: APPLICATION/PROFILE, APPLICATION/PROFILE/LABEL, APPLICATION/PROFILE/LABEL/FILE, or"
                 + " APPLICATION-PROFILE.yml, .properties or .json)");
+    }
+
+    /** The other readings of a merged file's name, in which the application ends at an earlier dash than the last. */
+    List<ConfigRequest> earlierSplits() {
+        List<ConfigRequest> splits = new ArrayList<>();
+        if (form.extensions.isEmpty() || profile.equals("default")) {
+            return splits;
+        }
+        for (int dash = application.lastIndexOf('-');
+                dash > 0 && splits.size() < MAX_PROFILE_DASHES;
+                dash = application.lastIndexOf('-', dash - 1)) {
+            ConfigRequest split = new ConfigRequest(
+                    application.substring(0, dash), application.substring(dash + 1) + "-" + profile, label, form, "");
+            if (split.profiles().size() <= MAX_PROFILES
+                    && split.profiles().stream().allMatch(ActiveProfiles::isValid)) {
+                splits.add(split);
+            }
+        }
+        return splits;
     }
 
     /** The base names of the entries, by rising precedence. A repeated name counts at its first position. */

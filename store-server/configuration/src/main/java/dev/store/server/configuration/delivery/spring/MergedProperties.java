@@ -7,6 +7,9 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
 import org.jspecify.annotations.Nullable;
 
 /** Merges the documents of an application, for the responses that are a single file. */
@@ -17,7 +20,8 @@ final class MergedProperties {
     private MergedProperties() {}
 
     /**
-     * Returns the values by name, with the list items at the end. A list replaces the whole list of a lower precedence.
+     * Returns the values by name, with the list items at the end. A list replaces the whole list of a lower precedence, but
+     * the entries of a map are merged, also if their keys are in brackets.
      *
      * @param documents by falling precedence
      */
@@ -26,8 +30,18 @@ final class MergedProperties {
         Map<String, Map<String, Object>> lists = new LinkedHashMap<>();
         for (int i = documents.size() - 1; i >= 0; i--) {
             Map<String, Map<String, Object>> ownLists = new LinkedHashMap<>();
+            Set<String> listNames =
+                    PropertyLists.in(documents.get(i).properties().keySet(), budget);
             documents.get(i).properties().forEach((name, property) -> {
-                int bracket = name.indexOf('[');
+                int bracket = listEnd(name, listNames);
+                int lower = bracket < 0 ? listEnd(name, lists.keySet()) : -1;
+                if (lower >= 0) {
+                    // The entry 1 of a map replaces only that of a map which has the keys 0 and 1, and so looks like a
+                    // list.
+                    budget.charge(2 * MAP_ENTRY_BYTES);
+                    Objects.requireNonNull(lists.get(name.substring(0, lower))).put(name, property.value());
+                    return;
+                }
                 // A list item is in two maps, and may be the only item of its list.
                 budget.charge(bracket < 0 ? MAP_ENTRY_BYTES : 2 * MAP_ENTRY_BYTES);
                 if (bracket >= 0 && !ownLists.containsKey(name.substring(0, bracket))) {
@@ -43,6 +57,16 @@ final class MergedProperties {
         lists.values().forEach(merged::putAll);
         merged.forEach(MergedProperties::refuseEncrypted);
         return merged;
+    }
+
+    /** Returns where the name of the outermost list ends, or -1 if the property is in no list. */
+    private static int listEnd(String name, Set<String> lists) {
+        for (Matcher index = PropertyLists.INDEX.matcher(name); index.find(); ) {
+            if (lists.contains(name.substring(0, index.start()))) {
+                return index.start();
+            }
+        }
+        return -1;
     }
 
     /** Returns a resolver for placeholders that refer to these documents. */

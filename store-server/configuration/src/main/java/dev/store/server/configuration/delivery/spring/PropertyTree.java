@@ -2,7 +2,6 @@ package dev.store.server.configuration.delivery.spring;
 
 import dev.store.api.Limits;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,23 +13,25 @@ import org.jspecify.annotations.Nullable;
 /**
  * Turns {@code a.b[0]=1} into maps and lists, as the Config Server does for its {@code .yml} and {@code .json} responses. Where a
  * name is both a value and a parent, such as {@code a.b} beside {@code a.b.c}, the longer name keeps its dot: {@code b.c}.
+ * The key of a map that is in brackets stays with the name before it: {@code limits[api.example]} is one key.
  */
 final class PropertyTree {
-    private static final Pattern INDEX = Pattern.compile("\\[([0-9]{1,9})]");
+    private static final Pattern BRACKETS = Pattern.compile("\\[[^\\[\\]]*+]");
     private static final long ENTRY_BYTES = 90;
     private static final long CONTAINER_BYTES = 140;
     private static final long ITEM_BYTES = 10;
 
     private final Map<String, Object> root = new LinkedHashMap<>();
     private final Set<String> names;
-    private final Set<String> listNames = new HashSet<>();
+    private final Set<String> listNames;
     private final ResponseBudget budget;
     private final long extraNodeBytes;
     private long nodes;
-    private long prefixCharacters;
 
     private PropertyTree(Set<String> names, ResponseBudget budget, long extraNodeBytes) {
+        requireShallow(names);
         this.names = names;
+        this.listNames = PropertyLists.in(names, budget);
         this.budget = budget;
         this.extraNodeBytes = extraNodeBytes;
     }
@@ -38,20 +39,17 @@ final class PropertyTree {
     /** Builds the tree, and charges {@code extraNodeBytes} for what the caller will allocate for each node. */
     static Map<String, Object> of(Map<String, Object> properties, ResponseBudget budget, long extraNodeBytes) {
         PropertyTree tree = new PropertyTree(properties.keySet(), budget, extraNodeBytes);
-        properties.keySet().forEach(tree::noteLists);
         properties.forEach(tree::put);
         return tree.root;
     }
 
-    private void noteLists(String name) {
-        long levels = name.chars().filter(c -> c == '.' || c == '[').count();
-        prefixCharacters += levels * name.length();
-        if (levels > Limits.CONFIG_CONTENT_DEPTH || prefixCharacters > 64L * Limits.CONFIG_TREE_BYTES) {
-            throw invalid(name, "is nested too deeply");
-        }
-        for (Matcher index = INDEX.matcher(name); index.find(); ) {
-            if (listNames.add(name.substring(0, index.start()))) {
-                budget.charge(ENTRY_BYTES + 2L * index.start());
+    private static void requireShallow(Set<String> names) {
+        long prefixCharacters = 0;
+        for (String name : names) {
+            long levels = name.chars().filter(c -> c == '.' || c == '[').count();
+            prefixCharacters += levels * name.length();
+            if (levels > Limits.CONFIG_CONTENT_DEPTH || prefixCharacters > 64L * Limits.CONFIG_TREE_BYTES) {
+                throw invalid(name, "is nested too deeply");
             }
         }
     }
@@ -84,11 +82,12 @@ final class PropertyTree {
 
     /** Splits a name into map keys ({@code String}) and list indexes ({@code Integer}). */
     private List<Object> path(String name) {
-        Span literal = literalKey(name);
+        String syntax = withoutMapKeys(name);
+        Span literal = literalKey(name, syntax);
         List<Object> path = new ArrayList<>();
-        Matcher index = INDEX.matcher(name);
+        Matcher index = PropertyLists.INDEX.matcher(syntax);
         for (int start = 0; start <= name.length(); start++) {
-            int dot = name.indexOf('.', start);
+            int dot = syntax.indexOf('.', start);
             int end = start == literal.start ? literal.end : dot < 0 ? name.length() : dot;
             int keyEnd = start != literal.start && index.region(start, end).find() ? index.start() : end;
             if (keyEnd == start && start < name.length()) {
@@ -97,7 +96,12 @@ final class PropertyTree {
             path.add(name.substring(start, keyEnd));
             for (start = keyEnd; start < end; start = index.end()) {
                 if (!index.region(start, end).lookingAt()) {
-                    throw invalid(name, "has an invalid list index");
+                    if (name.charAt(start) != '[') {
+                        throw invalid(name, "has an invalid list index");
+                    }
+                    // A key in brackets follows the index without a dot.
+                    start--;
+                    break;
                 }
                 path.add(Integer.parseInt(index.group(1)));
             }
@@ -105,21 +109,30 @@ final class PropertyTree {
         return path;
     }
 
+    /** Overwrites the keys that are in brackets, so that each remaining dot or index is a step of the path. */
+    private String withoutMapKeys(String name) {
+        return BRACKETS.matcher(name).replaceAll(key -> {
+            boolean index = PropertyLists.INDEX.matcher(key.group()).matches()
+                    && listNames.contains(name.substring(0, key.start()));
+            return index ? key.group() : "_".repeat(key.group().length());
+        });
+    }
+
     private record Span(int start, int end) {}
 
     /** Finds the part of a name that must stay one key, because a shorter name already has a value there. */
-    private Span literalKey(String name) {
+    private Span literalKey(String name, String syntax) {
         Span item = new Span(-1, -1);
         for (int i = 1; i < name.length(); i++) {
-            char c = name.charAt(i);
-            if (c != '.' && c != '[') {
+            char c = syntax.charAt(i);
+            if (c != '.' && name.charAt(i) != '[') {
                 continue;
             }
             String prefix = name.substring(0, i);
             if (names.contains(prefix) || (c == '.' && listNames.contains(prefix))) {
                 boolean first = item.start < 0;
-                int start = first ? prefix.lastIndexOf('.') + 1 : item.start;
-                if (!first || c != '.' || !prefix.endsWith("]")) {
+                int start = first ? syntax.lastIndexOf('.', i - 1) + 1 : item.start;
+                if (!first || c != '.' || syntax.charAt(i - 1) != ']') {
                     return new Span(start, name.length());
                 }
                 item = new Span(start, i);
@@ -131,7 +144,10 @@ final class PropertyTree {
     private static String join(List<Object> path) {
         StringBuilder name = new StringBuilder();
         for (Object step : path) {
-            name.append(step instanceof Integer ? "[" + step + "]" : (name.isEmpty() ? "" : ".") + step);
+            name.append(
+                    step instanceof Integer
+                            ? "[" + step + "]"
+                            : (name.isEmpty() || step.toString().startsWith("[") ? "" : ".") + step);
         }
         return name.toString();
     }

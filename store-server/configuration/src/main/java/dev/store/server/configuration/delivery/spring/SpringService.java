@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /** Serves the Spring Cloud Config Server's HTTP API below {@code /spring/}. */
 final class SpringService implements NonStreamingService {
@@ -81,16 +82,18 @@ final class SpringService implements NonStreamingService {
         boolean resolve = request.form() == ConfigRequest.ResponseFormat.SOURCES || resolvePlaceholders(context);
         MediaType accepted = accepted(headers);
         LongConsumer admission = admission(context);
+        Supplier<SpringEntrySnapshot> snapshots = () -> new SpringEntrySnapshot(
+                reader,
+                bytes -> LargeHttpResponses.need(context, bytes),
+                new ResponseBudget(ResponseBudget.availableBytes(), admission),
+                context.blockingTaskExecutor());
         return groups(reader, request)
-                .thenApply(groups -> new SpringResponses(request, groups, platform, accepted, resolve))
-                .thenCompose(responses -> LargeHttpResponses.gather(
+                .thenCompose(groups -> LargeHttpResponses.gather(
                         context,
-                        () -> new SpringEntrySnapshot(
-                                        reader,
-                                        bytes -> LargeHttpResponses.need(context, bytes),
-                                        new ResponseBudget(ResponseBudget.availableBytes(), admission),
-                                        context.blockingTaskExecutor())
-                                .compute(responses::compute)))
+                        () -> new FileNameSplit(reader, snapshots, groups, platform)
+                                .choose(request)
+                                .thenApply(meant -> new SpringResponses(meant, groups, platform, accepted, resolve))
+                                .thenCompose(responses -> snapshots.get().compute(responses::compute))))
                 .thenCompose(response -> requireGroups(reader, response.emptyGroups())
                         .thenApply(done -> LargeHttpResponses.send(context, response.type(), response.body())
                                 // The response may hold secrets.

@@ -4,6 +4,7 @@ import static dev.store.server.configuration.delivery.spring.FakeEntries.unlimit
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -85,6 +86,35 @@ class ConfigLoaderTest {
     }
 
     @Test
+    void keysInBracketsStayWholeAndTheirMapsAreMerged() {
+        List<SpringDocument> documents = load("app.yml", """
+                limits: {'[a.example]': {rate: 1, hosts: [x, y]}}
+                errors: {404: missing}
+                codes: {0: zero, 1: one}
+                ---
+                limits: {'[b.example]': 2, '[a.example]': {hosts: [z]}}
+                errors: {999999999: broken}
+                codes: {1: first}
+                routes: [{'[/v1.0]': 3}]
+                """, "x");
+
+        assertThat(MergedFiles.tree(documents, true, unlimited()))
+                .isEqualTo(Map.of(
+                        "limits[a.example]",
+                        Map.of("rate", BigInteger.ONE, "hosts", List.of("z")),
+                        "limits[b.example]",
+                        BigInteger.TWO,
+                        "errors[404]",
+                        "missing",
+                        "errors[999999999]",
+                        "broken",
+                        "codes",
+                        List.of("zero", "first"),
+                        "routes",
+                        List.of(Map.of("[/v1.0]", BigInteger.valueOf(3)))));
+    }
+
+    @Test
     void expansionIsLimited() {
         String profiles = IntStream.range(0, 65).mapToObj(i -> "p" + i).collect(Collectors.joining(","));
         String imports = "optional:a.yml,".repeat(101);
@@ -98,8 +128,6 @@ class ConfigLoaderTest {
                 .hasMessageContaining("more than 100 imports");
         assertThatThrownBy(() -> load("app.properties", "a=1\n#---\n".repeat(2_001), "x"))
                 .hasMessageContaining("more than 2000 documents");
-        assertThatThrownBy(() -> MergedFiles.tree(load("app.properties", "a[999999999]=1", "x"), true, unlimited()))
-                .hasMessageContaining("too large");
         assertThatThrownBy(() -> MergedFiles.properties(load("app.properties", doubling, "x"), true, unlimited()))
                 .hasMessageContaining("placeholders expand to more than");
     }

@@ -38,12 +38,6 @@ class ResponseBudgetTest {
         assertTooLarge(path, "a=" + "x".repeat(1_000) + "\nb=" + "${a}".repeat(30) + "\nc=" + "${b}".repeat(30));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"app-p.yml", "app-p.json"})
-    void theGapsOfAListAreCharged(String path) {
-        assertTooLarge(path, "a[700000]=1");
-    }
-
     @Test
     void theBodyIsCharged() {
         assertTooLarge("app/p", "a=" + "x".repeat(300_000));

@@ -56,6 +56,40 @@ class SpringConfigTest extends OneNode {
     }
 
     @Test
+    void theEntriesDecideWhereAProfileWithADashBegins() {
+        spring.publish(
+                "dash/quotes.yml", CONFIG_TYPE_YAML, "a: 1\n---\nb: 2\nspring.config.activate.on-profile: eu-west");
+        spring.publish("dash/quotes-us-east-1.yml", CONFIG_TYPE_YAML, "c: 3");
+        spring.publish("dash/application-prod.yml", CONFIG_TYPE_YAML, "d: 4");
+
+        assertThat(spring.get("dash/quotes-eu-west.json").body()).startsWith("{\"a\":1,\"b\":2,");
+        assertThat(spring.get("dash/quotes-us-east-1.properties").body()).isEqualTo("a: 1\nc: 3\n");
+        assertThat(spring.get("dash/quotes-eu-west,prod.yml").body()).contains("a: 1\n", "b: 2\n", "d: 4\n");
+        assertThat(spring.get("dash/quotes-prod,eu-west.yml").body()).contains("a: 1\n", "b: 2\n", "d: 4\n");
+        assertThat(spring.get("dash/quotes-ap-south.json").status()).isEqualTo(400);
+
+        spring.publish("dash/quotes-eu.yml", CONFIG_TYPE_YAML, "e: 5");
+        SpringClient.Response ambiguous = spring.get("dash/quotes-eu-west.json");
+        assertThat(ambiguous.status()).isEqualTo(400);
+        assertThat(ambiguous.body()).contains("quotes-eu/west or quotes/eu-west");
+    }
+
+    @Test
+    void anApplicationWithADashIsNotTakenForAnother() {
+        spring.publish("apps/order.yml", CONFIG_TYPE_YAML, "spring.config.import: missing.yml");
+        spring.publish("apps/order-service.yml", CONFIG_TYPE_YAML, "a: 1");
+        spring.publish("apps/order-service-test.yml", CONFIG_TYPE_YAML, "b: 2");
+        spring.publish("apps/application-prod.yml", CONFIG_TYPE_YAML, "c: 3");
+
+        for (int round = 0; round < 2; round++) {
+            assertThat(spring.get("apps/order-service-test.yml").body()).isEqualTo("a: 1\nb: 2\n");
+            assertThat(spring.get("apps/order-service-dev.yml").body()).isEqualTo("a: 1\n");
+            assertThat(spring.get("apps/order-history-prod.yml").body()).isEqualTo("c: 3\n");
+            spring.publish("apps/order.yml", CONFIG_TYPE_YAML, "other: " + round);
+        }
+    }
+
+    @Test
     void aDocumentAppliesOnlyToItsProfiles() {
         spring.publish("docs/app.yml", CONFIG_TYPE_YAML, """
                 a: all

@@ -4,8 +4,10 @@ import static dev.store.server.configuration.delivery.spring.FakeEntries.unlimit
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.server.testing.Fuzz;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** Fuzzes Spring's files and paths. Any input must be served or rejected quickly, and never cause an internal error. */
@@ -27,8 +29,46 @@ class SpringFilesFuzzTest {
     }
 
     @Test
+    void aMergedTreeHasExactlyTheMergedProperties() {
+        List<String> steps = List.of(".a", ".b", "[0]", "[0]", "[1]", "[7]", "[01]", "[a]", "[a.b]");
+        Random random = new Random(Long.getLong("store.seed", 1));
+        for (int round = 0; round < 20_000; round++) {
+            StringBuilder file = new StringBuilder();
+            for (int line = 0; line < 4; line++) {
+                file.append('a');
+                random.ints(random.nextInt(4), 0, steps.size()).forEach(step -> file.append(steps.get(step)));
+                file.append('=').append(line).append('\n');
+            }
+            List<SpringDocument> documents =
+                    new FakeEntries(Map.of("app.properties", file.toString())).load("p", CloudPlatform.NONE);
+            Map<String, Object> flat = new HashMap<>();
+            try {
+                flatten("", MergedFiles.tree(documents, false, unlimited()), flat);
+            } catch (SpringErrors.RequestException e) {
+                assertThat(e).hasMessageContaining("conflicts with another item");
+                continue;
+            }
+            assertThat(flat).as("%s", file).isEqualTo(MergedProperties.of(documents, unlimited()));
+        }
+    }
+
+    /** Names the values of a tree as Spring Boot does. */
+    private static void flatten(String name, Object node, Map<String, Object> flat) {
+        if (node instanceof Map<?, ?> map) {
+            map.forEach((key, value) ->
+                    flatten(name + (name.isEmpty() || key.toString().startsWith("[") ? "" : ".") + key, value, flat));
+        } else if (node instanceof List<?> list) {
+            for (int i = 0; i < list.size(); i++) {
+                flatten(name + "[" + i + "]", list.get(i), flat);
+            }
+        } else {
+            flat.put(name, node);
+        }
+    }
+
+    @Test
     void jsonIsServedOrRefused() {
-        fuzz("app.json", "{\"a\": {\"b\": [1, 2.5e3, null, {}], \"c\": \"${a.b[0]}\"}}");
+        fuzz("app.json", "{\"a\": {\"b\": [1, 2.5e3, null, {},], /* c */ \"c\": \"${a.b[0]}\"}}");
     }
 
     @Test

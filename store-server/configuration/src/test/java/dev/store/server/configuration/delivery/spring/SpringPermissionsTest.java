@@ -46,7 +46,7 @@ class SpringPermissionsTest extends OneNode {
                         .status())
                 .isEqualTo(200);
         TestAccessControl permissions = TestAccessControl.enforce(node())
-                .role("payments", reads("spring/payments"), reads("spring/application"))
+                .role("payments", reads("spring/payments"), reads("spring/application"), reads("spring/web-shop"))
                 .token("payments-1", "payments")
                 .token("other", "none");
         SpringClient.publish(permissions.as("root"), "spring/payments.yml", ConfigType.CONFIG_TYPE_YAML, "a: 1");
@@ -79,6 +79,9 @@ class SpringPermissionsTest extends OneNode {
         for (String path : List.of("payments/x", "payments/default/main/secret.yml")) {
             assertThat(spring.get(path, "Authorization", right).status()).isEqualTo(403);
         }
+        // The caller may not read the application "web" of the other split.
+        assertThat(spring.get("web-shop-prod.json", "Authorization", right).status())
+                .isEqualTo(200);
         assertThat(spring.get("orders/default", "Authorization", right).status())
                 .isEqualTo(403);
 
