@@ -8,6 +8,7 @@ import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigSource;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -27,11 +28,11 @@ public final class PlanSource {
     /** The Kubernetes sync sets this label on the entries that it writes. A plan never prunes them. */
     public static final String SYNC_LABEL = "kubernetes-owner";
 
-    final NavigableMap<String, ConfigDraft> drafts = new TreeMap<>();
-    final NavigableMap<String, ConfigDraft> withheld = new TreeMap<>();
-    final NavigableMap<String, ConfigSchema> schemas = new TreeMap<>();
-    final boolean draftsOnly;
-    final boolean prune;
+    private final NavigableMap<String, ConfigDraft> drafts = new TreeMap<>();
+    private final NavigableMap<String, ConfigDraft> withheld = new TreeMap<>();
+    private final NavigableMap<String, ConfigSchema> schemas = new TreeMap<>();
+    private final boolean draftsOnly;
+    private final boolean prune;
 
     private final Set<String> scope;
     private final Set<String> selectedGroups;
@@ -102,7 +103,7 @@ public final class PlanSource {
         return draftsOnly || namedSecrets.contains(name);
     }
 
-    boolean isNamedSecret(String name) {
+    public boolean isNamedSecret(String name) {
         return namedSecrets.contains(name);
     }
 
@@ -130,6 +131,28 @@ public final class PlanSource {
                 .toList();
     }
 
+    /** The selected drafts, by name. */
+    public Map<String, ConfigDraft> drafts() {
+        return Collections.unmodifiableMap(drafts);
+    }
+
+    /** The selected entries whose content the source cannot provide. */
+    public Map<String, ConfigDraft> withheld() {
+        return Collections.unmodifiableMap(withheld);
+    }
+
+    public Map<String, ConfigSchema> schemas() {
+        return Collections.unmodifiableMap(schemas);
+    }
+
+    public boolean draftsOnly() {
+        return draftsOnly;
+    }
+
+    public boolean prune() {
+        return prune;
+    }
+
     /** The selected draft with its content; null if the source has none. */
     public @Nullable ConfigDraft draft(String name) {
         return drafts.get(name);
@@ -145,7 +168,7 @@ public final class PlanSource {
     }
 
     /** Fails if the selection names something that neither side has, which is most likely a typing error. */
-    void requireFound(Set<String> presentEntries, Set<String> presentSchemas) {
+    public void requireFound(Set<String> presentEntries, Set<String> presentSchemas) {
         Stream.concat(selectedEntries.stream(), namedSecrets.stream())
                 .filter(name -> !has(name) && !presentEntries.contains(name))
                 .findFirst()

@@ -5,6 +5,7 @@ import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.Context;
 import dev.store.cli.layouts.ExportRules;
 import dev.store.cli.layouts.FileTree;
+import dev.store.cli.layouts.RefusedFiles;
 import dev.store.cli.layouts.SpringRepository;
 import dev.store.cli.layouts.WorkingTree;
 import java.io.IOException;
@@ -128,11 +129,13 @@ final class ConfigApply extends PlanCommand {
             empty.forEach(path -> emptyDirectories.put(path, mayHold(tree, path, spring)));
             ignoredSchemas = reader.ignoredSchemas();
             ManifestDeclarations.requireNoSecretsAbove(Path.of(directory), tree::isPlain);
+            RefusedFiles unusable = new RefusedFiles();
             tree.unusable().forEach((path, reason) -> {
                 if (spring || maySelect(tree, path) || DirectoryReader.METADATA.contains(path)) {
-                    throw FileTree.invalid(path, reason);
+                    unusable.add(path, reason);
                 }
             });
+            unusable.requireNone();
             exportRules = tree.exportRules();
             Set<String> absent = tree.missing();
             requireMetadata(absent);

@@ -15,6 +15,7 @@ import dev.store.api.v1.ReviewChange;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
 import dev.store.cli.error.ExitCode;
+import dev.store.cli.error.LocalFailure;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Text;
 import java.io.IOException;
@@ -64,23 +65,22 @@ final class ConfigReleaseRollback extends ConfigReleaseCommand {
             return review.submit(
                     this, releases.target().client(), ReviewChange.newBuilder().setApply(steps.getFirst()));
         }
-        Consumer<ConfigApplyResponse> warn =
-                response -> ContentWarnings.fromServer(context, response.getWarningsList());
-        if (steps.size() == 1) {
-            warn.accept(releases.target()
-                    .client()
-                    .unary(
-                            ConfigGrpc.getApplyMethod(),
-                            steps.getFirst().toBuilder()
-                                    .setOperation(OperationIds.next())
-                                    .build()));
-        } else {
-            // A release without stages gives all its steps to the subscribers at once.
-            int code = ReleaseFollower.exitCode(
-                    new ReleaseFollower(this, releases, releases.apply(0, steps, warn), null).follow());
-            if (code != ExitCode.OK) {
-                return code;
-            }
+        int code;
+        try {
+            code = write(releases, steps);
+        } catch (StoreException e) {
+            throw e.code() != ErrorCode.VERSION_CONFLICT
+                    ? e
+                    : new LocalFailure(
+                            e.code().name(),
+                            "release " + release.getId()
+                                    + " cannot be rolled back, because its entries have been changed since: "
+                                    + e.getMessage(),
+                            "Nothing was changed. Apply the old commit instead.",
+                            ExitCode.CONFLICT);
+        }
+        if (code != ExitCode.OK) {
+            return code;
         }
         context.println(
                 json()
@@ -92,6 +92,24 @@ final class ConfigReleaseRollback extends ConfigReleaseCommand {
                                 .take()
                         : "rolled back release " + release.getId() + ": "
                                 + Text.count(changes.size(), "change", "changes"));
+        return ExitCode.OK;
+    }
+
+    private int write(ReleaseClient releases, List<ConfigApplyRequest> steps) throws IOException {
+        Consumer<ConfigApplyResponse> warn =
+                response -> ContentWarnings.fromServer(context, response.getWarningsList());
+        if (steps.size() > 1) {
+            // A release without stages gives all its steps to the subscribers at once.
+            return ReleaseFollower.exitCode(
+                    new ReleaseFollower(this, releases, releases.apply(0, steps, warn), null).follow());
+        }
+        warn.accept(releases.target()
+                .client()
+                .unary(
+                        ConfigGrpc.getApplyMethod(),
+                        steps.getFirst().toBuilder()
+                                .setOperation(OperationIds.next())
+                                .build()));
         return ExitCode.OK;
     }
 

@@ -1,6 +1,8 @@
 package dev.store.cli.configuration;
 
 import com.google.common.collect.Lists;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigApplyResponse;
 import dev.store.api.v1.ConfigDecideReleaseRequest;
@@ -82,10 +84,27 @@ record ReleaseClient(ConfigNamespace target) {
         for (int step = id == 0 ? 0 : get(id).getAppliedSteps(); step < steps.size(); step++) {
             ConfigApplyRequest.Builder request = steps.get(step).toBuilder().setOperation(OperationIds.next());
             request.getReleaseBuilder().setRelease(release).setStep(step).setSteps(steps.size());
-            ConfigApplyResponse response = target.client().unary(ConfigGrpc.getApplyMethod(), request.build());
+            ConfigApplyResponse response = send(request.build());
             responses.accept(response);
             release = response.getRelease();
         }
         return release;
+    }
+
+    /** A release whose step is refused would block its entries until the leader gives up on it. */
+    private ConfigApplyResponse send(ConfigApplyRequest step) {
+        try {
+            return target.client().unary(ConfigGrpc.getApplyMethod(), step);
+        } catch (StoreException e) {
+            long id = step.getRelease().getRelease();
+            boolean refused = e.code().outcome() == ErrorCode.Outcome.DEFINITE
+                    && !e.code().retryable();
+            if (id != 0
+                    && refused
+                    && get(id).getAppliedSteps() == step.getRelease().getStep()) {
+                abort(id, "step " + (step.getRelease().getStep() + 1) + " was refused with " + e.code());
+            }
+            throw e;
+        }
     }
 }

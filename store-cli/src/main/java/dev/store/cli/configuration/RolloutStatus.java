@@ -85,7 +85,10 @@ final class RolloutStatus {
                 return new Trial(
                         version,
                         "version " + version + " has not passed before the timeout: "
-                                + Text.escapeControls(verdict.reason()),
+                                + Text.escapeControls(verdict.reason())
+                                + (response.getSilentMembersCount() == 0
+                                        ? ""
+                                        : "; unresponsive members: " + response.getSilentMembersList()),
                         false);
             }
             pause(POLL_MILLIS);

@@ -348,6 +348,7 @@ class ConfigCommandsTest {
                 ConfigGrpc.getReceiptsMethod(),
                 request -> ConfigReceiptsResponse.newBuilder()
                         .addSilentMembers("n3")
+                        .setGrayVersion(2)
                         .addReceipts(ConfigReceipt.newBuilder()
                                 .setInstance(ConfigInstance.newBuilder().setId("i-1"))
                                 .setMember("n1")

@@ -164,7 +164,10 @@ public final class ChangeSets {
                 : sent;
         EntryName name = ConfigRequests.entry(
                 namespace, request.hasDraft() ? request.getDraft().getKey() : request.getKey());
-        if (request.hasDraft()) {
+        if (request.getDraft().getPlain()) {
+            throw ConfigRequests.invalid(
+                    "plain", "true", "false in a canary release; publish the entry as plain first");
+        } else if (request.hasDraft()) {
             ConfigRequests.draft(request.getDraft());
         } else if (!request.hasRule()) {
             throw ConfigRequests.invalid("request", "neither draft nor rule", "at least one of them");

@@ -1,8 +1,5 @@
 package dev.store.server.configuration.release;
 
-import dev.store.raft.v1.CommandResult;
-import java.time.Duration;
-import dev.store.server.kernel.records.RecordCommand;
 import com.google.common.util.concurrent.Uninterruptibles;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -10,6 +7,7 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.KeyspaceView;
+import dev.store.raft.v1.CommandResult;
 import dev.store.server.configuration.content.reference.References;
 import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.model.ConfigView;
@@ -17,7 +15,9 @@ import dev.store.server.configuration.model.LocalRead;
 import dev.store.server.kernel.auth.Authorizer;
 import dev.store.server.kernel.grpc.ResponseHeaders;
 import dev.store.server.kernel.read.ReadPool;
+import dev.store.server.kernel.records.RecordCommand;
 import dev.store.server.kernel.records.Records;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
@@ -45,7 +45,6 @@ public record ConfigContext(
     /** The leader asks the members for their levels once a second. */
     private static final int LEVEL_ATTEMPTS = 5;
 
-
     /** Computes on the work pool, on a linearizable view. The function also gets a revision that the in-memory views show. */
     public <T> CompletableFuture<T> computeFresh(Caller caller, BiFunction<KeyspaceView, Long, T> work) {
         return records.fresh(ReadOptions.getDefaultInstance())
@@ -64,7 +63,10 @@ public record ConfigContext(
     public void requireStagedReleases() {
         for (int i = 0; i < LEVEL_ATTEMPTS && !hasStagedReleases(); i++) {
             Uninterruptibles.sleepUninterruptibly(Duration.ofMillis(i == 0 ? 0 : 500));
-            var _ = records.commitAndAwaitViews(RecordCommand.by(Caller.job("canary")).build()).exceptionally(_ -> CommandResult.getDefaultInstance()).join();
+            var _ = records.commitAndAwaitViews(
+                            RecordCommand.by(Caller.job("canary")).build())
+                    .exceptionally(_ -> CommandResult.getDefaultInstance())
+                    .join();
         }
         if (!hasStagedReleases()) {
             throw new StoreException(

@@ -96,7 +96,7 @@ public final class PublishValidator {
             throw new StoreException(
                     ErrorCode.SCHEMA_VIOLATED,
                     "type of " + name + ": " + ContentParser.typeName(type)
-                            + " (expected: json, single-document yaml, toml, properties, ini or dotenv, because the"
+                            + " (expected: json, yaml with one document or with Spring profiles, toml, properties, ini or dotenv, because the"
                             + " entry has a schema)",
                     Map.of("path", "", "reason", "type " + ContentParser.typeName(type)),
                     null);

@@ -17,7 +17,6 @@ import dev.store.api.v1.ReviewRule;
 import dev.store.api.v1.ReviewRuleRequest;
 import dev.store.api.v1.ReviewSubmitRequest;
 import dev.store.api.v1.ReviewSubmitResponse;
-import dev.store.api.v1.ReviewTarget;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
@@ -53,13 +52,26 @@ public final class ReviewService implements BindableService {
     private static final MethodPermission<ReviewSubmitRequest> SUBMIT =
             MethodPermission.writes((permissions, caller, request) -> {
                 permissions.requireSome(KIND, caller.namespace());
-                if (request.getChange().getWriteCase() != ReviewChange.WriteCase.WRITE_NOT_SET) {
-                    RequestedWrite write = RequestedWrite.of(caller.namespace(), request.getChange());
-                    for (ReviewTarget target : write.reviewTargets()) {
-                        permissions.require(ConfigPermissions.permission(
-                                RequestedWrite.action(write.kindOf(target)),
-                                new EntryName(caller.namespace(), target.getGroup(), target.getName())));
-                    }
+                // A request needs the permissions of the call that would make its write directly.
+                ReviewChange change = request.getChange();
+                switch (change.getWriteCase()) {
+                    case PUBLISH -> ConfigPermissions.PUBLISH.check().check(permissions, caller, change.getPublish());
+                    case DELETE -> ConfigPermissions.DELETE.check().check(permissions, caller, change.getDelete());
+                    case PURGE -> ConfigPermissions.PURGE.check().check(permissions, caller, change.getPurge());
+                    case ROLLBACK ->
+                        ConfigPermissions.ROLLBACK.check().check(permissions, caller, change.getRollback());
+                    case START_GRAY ->
+                        ConfigPermissions.START_GRAY.check().check(permissions, caller, change.getStartGray());
+                    case PROMOTE_GRAY ->
+                        ConfigPermissions.END_GRAY.check().check(permissions, caller, change.getPromoteGray());
+                    case SET_SCHEMA ->
+                        ConfigPermissions.SET_SCHEMA.check().check(permissions, caller, change.getSetSchema());
+                    case DELETE_SCHEMA ->
+                        ConfigPermissions.DELETE_SCHEMA.check().check(permissions, caller, change.getDeleteSchema());
+                    case SET_RETENTION ->
+                        ConfigPermissions.SET_RETENTION.check().check(permissions, caller, change.getSetRetention());
+                    case APPLY -> ConfigPermissions.APPLY.check().check(permissions, caller, change.getApply());
+                    case WRITE_NOT_SET -> {}
                 }
             });
 

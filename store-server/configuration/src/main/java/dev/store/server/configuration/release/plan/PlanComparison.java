@@ -1,11 +1,11 @@
-package dev.store.api.plan;
+package dev.store.server.configuration.release.plan;
 
 import com.google.protobuf.ByteString;
-import dev.store.api.Internal;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.format.ConfigTypes;
 import dev.store.api.internal.Sha256;
+import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigKey;
@@ -25,8 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The changes that make a namespace match a source, and the entries and schemas that are left as they are. */
-@Internal
-public final class PlanComparison {
+final class PlanComparison {
     private final PlanSource source;
     private final Predicate<ConfigKey> wasSecret;
     private final NavigableMap<String, ConfigPlanItem> entries = new TreeMap<>();
@@ -39,7 +38,7 @@ public final class PlanComparison {
      *     and a secret without a checksum counts as different
      * @param wasSecret whether a deleted entry is still marked as a secret
      */
-    public PlanComparison(
+    PlanComparison(
             PlanSource source,
             Map<String, ConfigEntry> present,
             Map<String, ConfigSchema> presentSchemas,
@@ -47,17 +46,18 @@ public final class PlanComparison {
         this.source = source;
         this.wasSecret = wasSecret;
         source.requireFound(present.keySet(), presentSchemas.keySet());
-        source.drafts.forEach((name, draft) -> compare(name, draft, present.get(name)));
-        source.withheld.forEach((name, draft) -> withheld(name, draft, present.get(name)));
+        source.drafts().forEach((name, draft) -> compare(name, draft, present.get(name)));
+        source.withheld().forEach((name, draft) -> withheld(name, draft, present.get(name)));
         present.forEach((name, entry) -> {
             if (!source.has(name)) {
                 onlyInTarget(name, entry);
             }
         });
-        source.schemas.forEach((name, schema) ->
-                compare(name, schema, presentSchemas.getOrDefault(name, ConfigSchema.getDefaultInstance())));
+        source.schemas()
+                .forEach((name, schema) ->
+                        compare(name, schema, presentSchemas.getOrDefault(name, ConfigSchema.getDefaultInstance())));
         presentSchemas.forEach((name, schema) -> {
-            if (!source.schemas.containsKey(name)) {
+            if (!source.schemas().containsKey(name)) {
                 onlyInTarget(name, schema);
             }
         });
@@ -75,7 +75,7 @@ public final class PlanComparison {
                     || choosesFormat(wanted, old)
                     || !metadata(draft).equals(metadata(old));
             unchanged += differs ? 0 : 1;
-            if (differs || source.draftsOnly) {
+            if (differs || source.draftsOnly()) {
                 entries.put(name, item(differs ? Action.ACTION_UPDATE : Action.ACTION_UNCHANGED, draft, old));
             }
         }
@@ -182,7 +182,7 @@ public final class PlanComparison {
     private void onlyInTarget(String name, ConfigEntry entry) {
         if (entry.getSecret() && !source.mayChangeSecret(name)) {
             ignore(entry.getKey(), entry.getVersion(), "a secret that only the target has", true);
-        } else if (!source.prune) {
+        } else if (!source.prune()) {
             ignore(entry.getKey(), entry.getVersion(), "only in the target", true);
         } else if (entry.containsLabels(PlanSource.SYNC_LABEL)) {
             ignore(entry.getKey(), entry.getVersion(), "written by the Kubernetes sync", true);
@@ -204,7 +204,7 @@ public final class PlanComparison {
     }
 
     private void onlyInTarget(String name, ConfigSchema present) {
-        if (source.prune && !ignored.containsKey(name)) {
+        if (source.prune() && !ignored.containsKey(name)) {
             schemas.put(
                     name,
                     item(Action.ACTION_DELETE, present, present)
@@ -233,13 +233,13 @@ public final class PlanComparison {
     }
 
     /** The changed entries, the changed schemas, and the ignored items. They have no steps, and entries have no diffs. */
-    public List<ConfigPlanItem> items() {
+    List<ConfigPlanItem> items() {
         return Stream.of(entries, schemas, ignored)
                 .flatMap(items -> items.values().stream())
                 .toList();
     }
 
-    public int unchanged() {
+    int unchanged() {
         return unchanged;
     }
 
@@ -247,7 +247,7 @@ public final class PlanComparison {
      * Identifies the target, the changes and the versions that they replace. It does not depend on the content of secrets,
      * because it is printed. A pipeline may have stored it, so its derivation must stay the same.
      */
-    public String id(String namespace) {
+    String id(String namespace) {
         MessageDigest digest = Sha256.newDigest();
         entries.forEach((name, item) -> {
             ConfigDraft wanted = source.draft(name);

@@ -1,4 +1,4 @@
-package dev.store.api.plan;
+package dev.store.server.configuration.release.plan;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.format.ConfigTypes;
