@@ -38,7 +38,7 @@ class ConcurrentApplyIT {
 
     @BeforeAll
     static void start() throws IOException {
-        Files.writeString(home.resolve("schema.json"), "{\"type\": \"object\"}");
+        Files.writeString(home.resolve("schema.json"), "{\"title\": \"other\"}");
         cluster = Cluster.start(1, Map.of());
     }
 
@@ -62,8 +62,8 @@ class ConcurrentApplyIT {
                 "publish pay/same.yaml 'a: 9'",
                 "delete pay/same.yaml --yes",
                 "delete pay/same.yaml --yes; purge pay/same.yaml --yes",
-                "schema set pay -f SCHEMA",
-                "schema delete pay --yes"
+                "schema set pay SCHEMA",
+                "schema delete pay"
             })
     void aChangeOfAnUnchangedItemStopsTheCommandBeforeItWrites(String other) {
         expect(5, apply(""), PLAN_SHOWN, other);
@@ -72,7 +72,7 @@ class ConcurrentApplyIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"publish pay/new 1", "publish other/new 1", "schema set other -f SCHEMA"})
+    @ValueSource(strings = {"publish pay/new.yaml 1", "publish other/new 1", "schema set other SCHEMA"})
     void aNewItemStopsACommandThatWouldPruneIt(String other) {
         expect(5, apply("--prune"), PLAN_SHOWN, other);
     }
@@ -101,8 +101,8 @@ class ConcurrentApplyIT {
                 "publish pay/same.yaml 'a: 9'",
                 "publish many/e100 overwritten",
                 "delete many/e100 --yes",
-                "publish pay/new 1",
-                "schema set pay -f SCHEMA"
+                "publish pay/new.yaml 1",
+                "schema set pay SCHEMA"
             })
     void aChangeBetweenTwoStepsFailsTheCommand(String other) throws IOException {
         writeTwoSteps();
@@ -115,15 +115,16 @@ class ConcurrentApplyIT {
 
     @Test
     void writesThatThePlanDoesNotCoverAreNoConflict() throws IOException {
-        config("publish pay/extra 1");
-        expect(0, apply(""), PLAN_SHOWN, "publish pay/extra 2; publish pay/new 1; schema set other -f SCHEMA");
+        config("publish pay/extra.yaml 1");
+        expect(0, apply(""), PLAN_SHOWN, "publish pay/extra.yaml 2; publish pay/new.yaml 1; schema set other SCHEMA");
 
         writeTwoSteps();
         expect(
                 0,
                 apply("--prune --group pay --group many"),
                 FIRST_STEP_WRITTEN,
-                "publish other/new 1; publish pay/synced 1 -l kubernetes-owner=a; gray start pay/tried 1 --percent 5");
+                "publish other/new 1; publish pay/synced.yaml 1 -l kubernetes-owner=a;"
+                        + " gray start pay/tried.yaml 1 --percent 5");
     }
 
     /** Runs a command, and the {@code config} commands of another writer when it has printed a text. Returns its output. */
