@@ -22,6 +22,7 @@ type Client struct {
 	timeout      time.Duration
 	serviceCache string
 	caller       callerSettings
+	instanceID   *defaultInstanceID
 	log          *slog.Logger
 	links        *linkPool
 	operations   *sequencer
@@ -48,7 +49,7 @@ func New(options ...Option) (*Client, error) {
 	}
 	c := &Client{
 		namespace: s.namespace, timeout: s.timeout, serviceCache: s.serviceCache, log: s.log,
-		links: newLinkPool(s), operations: newSequencer(), disconnected: make(chan struct{}),
+		links: newLinkPool(s), operations: newSequencer(), instanceID: newDefaultInstanceID(), disconnected: make(chan struct{}),
 	}
 	c.caller = s.caller.withDefaults()
 	c.ctx, c.cancel = context.WithCancelCause(context.Background())

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"maps"
@@ -102,7 +103,8 @@ func (c Config) decode(content []byte, v any, exact bool) error {
 
 // ConfigOptions identify the application instance, and set up its cache.
 type ConfigOptions struct {
-	// Canary releases select instances by InstanceID and Labels. Only an instance with an id has a rollout status.
+	// Canary releases select instances by InstanceID and Labels. The default id is $STORE_INSTANCE, or else
+	// SERVICE/NODE/ID of the first instance that the client registers, or else a name of this process.
 	InstanceID string
 	Labels     map[string]string
 	// CacheDir keeps the last version that a subscription has accepted, so that it can start during an outage. That may be a
@@ -122,15 +124,15 @@ func (o ConfigOptions) cacheKind() string {
 	return "config"
 }
 
-func (o ConfigOptions) instance() *pb.ConfigInstance {
-	return &pb.ConfigInstance{Id: o.InstanceID, Labels: maps.Clone(o.Labels)}
+func (o ConfigOptions) instance(c *Client) *pb.ConfigInstance {
+	return &pb.ConfigInstance{Id: cmp.Or(o.InstanceID, c.instanceID.get()), Labels: maps.Clone(o.Labels)}
 }
 
 // ResolveConfig reads the version of an entry that the instance should run, with its placeholders replaced. The result
 // counts as secret, because a placeholder may lead to a secret. It is never cached.
 func (c *Client) ResolveConfig(ctx context.Context, group, name string, options ConfigOptions) (Config, error) {
 	reply, err := pb.NewConfigClient(c.calls()).Get(ctx, &pb.ConfigGetRequest{
-		Namespace: c.namespace, Key: &pb.ConfigKey{Group: group, Name: name}, SeenBy: options.instance(), Resolve: true, WithJson: true,
+		Namespace: c.namespace, Key: &pb.ConfigKey{Group: group, Name: name}, SeenBy: options.instance(c), Resolve: true, WithJson: true,
 	})
 	if err != nil {
 		return Config{}, err

@@ -86,7 +86,7 @@ func (s *configSubscriber) whyUnresolved() error {
 func (s *configSubscriber) request() *pb.ConfigSubscription {
 	c := s.stream.client
 	request := &pb.ConfigSubscription{
-		Namespace: c.namespace, Instance: s.options.instance(), Entries: s.keys, Groups: s.groups, WithJson: true,
+		Namespace: c.namespace, Instance: s.options.instance(c), Entries: s.keys, Groups: s.groups, WithJson: true,
 		AtLeastRevision: c.revision.Load(), Serializable: s.newest != nil, Resolve: s.options.Resolve,
 	}
 	for name, change := range s.newest {
@@ -102,6 +102,9 @@ func (s *configSubscriber) request() *pb.ConfigSubscription {
 
 func (s *configSubscriber) run(ctx context.Context) error {
 	request := s.request()
+	if interrupt := s.stream.interrupt; s.options.InstanceID == "" {
+		defer s.stream.client.instanceID.onChange(request.Instance.Id, func() { interrupt(errRestart) })()
+	}
 	sub, err := s.stream.subscribe(ctx, &pb.SubscriptionCommand{Command: &pb.SubscriptionCommand_Config{Config: request}})
 	if err != nil {
 		return err

@@ -229,3 +229,48 @@ func TestRestartKeepsVersionBeforeRejectedDeletion(t *testing.T) {
 		f.equal(current.Content(), "{}")
 	})
 }
+
+func (f *fixture) awaitSubscribers(running int64, ids ...string) {
+	f.Helper()
+	f.eventually(func() bool {
+		return slices.EqualFunc(f.receipts(), ids, func(r *pb.ConfigReceipt, id string) bool {
+			return r.Instance.Id == id && r.RunningVersion == running
+		})
+	})
+}
+
+func (f *fixture) registerAs(client *store.Client, id string) {
+	must(client.Register(f.ctx, store.Instance{Service: "s", Node: "host", ID: id, Address: "127.0.0.1", Port: 80}, testTimeout))
+}
+
+func TestSubscriptionTakesTheNameOfTheFirstRegistration(t *testing.T) {
+	parallel(t, func(f *fixture) {
+		f.publish("stable")
+		client := f.client()
+		_, versions := f.subscribe(client, store.ConfigOptions{})
+		f.subscribe(client, store.ConfigOptions{InstanceID: "z"})
+		f.equal(await(f, versions).Content(), "stable")
+		f.awaitSubscribers(1, fmt.Sprintf("%s/%s/pid-%d", filepath.Base(os.Args[0]), must(os.Hostname()), os.Getpid()), "z")
+
+		f.registerAs(client, "1")
+		f.registerAs(client, "2")
+		f.awaitSubscribers(1, "s/host/1", "z")
+
+		must(f.configs().StartGray(f.ctx, &pb.ConfigStartGrayRequest{
+			Namespace: f.namespace, Draft: &pb.ConfigDraft{Key: entryKey, Content: []byte("canary")},
+			Rule: &pb.ConfigGrayRule{Instances: []string{"s/host/1"}},
+		}))
+		f.equal(await(f, versions).Content(), "canary")
+		f.equal(must(client.ResolveConfig(f.ctx, "g", "n", store.ConfigOptions{})).Content(), "canary")
+	})
+}
+
+func TestInstanceVariableWinsOverARegistration(t *testing.T) {
+	t.Setenv("STORE_INSTANCE", "given")
+	alone(t, func(f *fixture) {
+		f.publish("stable")
+		f.registerAs(f.admin, "1")
+		f.subscribe(f.admin, store.ConfigOptions{})
+		f.awaitSubscribers(1, "given")
+	})
+}

@@ -185,6 +185,9 @@ func (r *Registration) register(ctx context.Context) error {
 			request := &pb.RegisterRequest{Namespace: conn.namespace, Operation: id, Instance: instance, Registration: r.ref.Registration}
 			return pb.NewDiscoveryClient(conn).Register(ctx, request)
 		})
+		if err == nil {
+			r.client.instanceID.registered(r.ref)
+		}
 		r.current.Store(err == nil)
 		r.registered = r.registered || err == nil
 		r.uncertain = r.uncertain || errors.Is(err, ErrOutcomeUnknown)

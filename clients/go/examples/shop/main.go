@@ -40,8 +40,7 @@ func run(ctx context.Context) error {
 
 	var greeting atomic.Value
 	greeting.Store("Welcome")
-	options := store.ConfigOptions{InstanceID: self.HostPort()}
-	_, err = client.SubscribeConfig(ctx, "shop", "greeting", options, func(_ context.Context, config store.Config) error {
+	_, err = client.SubscribeConfig(ctx, "shop", "greeting", store.ConfigOptions{}, func(_ context.Context, config store.Config) error {
 		if config.Content() == "" {
 			return errors.New("the greeting is empty") // Rejects the version.
 		}
