@@ -32,7 +32,7 @@ class Checkout(BaseHTTPRequestHandler):
 signal.signal(signal.SIGTERM, lambda *_: sys.exit())
 with Client() as client, ThreadingHTTPServer(("127.0.0.1", int(sys.argv[1])), Checkout) as server:
     port, cache = server.server_port, sys.argv[2]
-    if not client.config("checkout", "app.yaml", apply, instance=f"checkout-{port}", cache=cache).current:
+    if not client.config("checkout", "app.yaml", apply, cache=cache).current:
         sys.exit("checkout/app.yaml is missing, or has no valid fee")
     prices = client.instances("prices", cache=cache)
     threading.Thread(target=server.serve_forever, daemon=True).start()

@@ -103,9 +103,9 @@ class Admin:
         draft = config_pb2.ConfigDraft(key={"group": group, "name": name}, content=content.encode(), **fields)
         self.call("Config.Publish", drafts=[draft])
 
-    def receipts(self, name="n"):
+    def receipts(self, name="n", instance=None):
         receipts = self.call("Config.Receipts", key={"group": "g", "name": name}).receipts
-        return [(receipt.running_version, receipt.failure) for receipt in receipts]
+        return [(one.running_version, one.failure) for one in receipts if instance in (None, one.instance.id)]
 
     def waiters(self):
         return self.call("Locks.DescribeLock", name="l").waiter_count

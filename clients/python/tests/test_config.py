@@ -58,10 +58,10 @@ def test_a_blocked_callback_delays_nothing_and_loses_nothing(client, admin, monk
     other = client.config("g", "n")
     for content in range(1, 11):
         admin.publish(str(content))
-        assert admin.receipts() in ([(0, "")], [])
-    eventually(lambda: other.current and other.current.version == 10 and not admin.receipts())
+        assert admin.receipts(instance="i") in ([(0, "")], [])
+    eventually(lambda: other.current and other.current.version == 10 and not admin.receipts(instance="i"))
     gate.set()
-    eventually(lambda: admin.receipts() == [(10, "")])
+    eventually(lambda: admin.receipts(instance="i") == [(10, "")])
     assert seen == list(range(1, 11))
 
 

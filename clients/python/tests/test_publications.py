@@ -72,7 +72,7 @@ def test_a_rejection_covers_the_whole_publication(client, admin, tmp_path):
     restarted = client.configs(["g"], refuse_bad, cache=tmp_path)
     assert set(contents(configs.current).values()) == set(contents(restarted.current).values()) == {"1"}
     publish(admin, "g/b=3")
-    eventually(lambda: [admin.receipts(name) for name in "ab"] == [[(2, "")], [(3, "")]])
+    eventually(lambda: [admin.receipts(name, "i") for name in "ab"] == [[(2, "")], [(3, "")]])
     assert configs.current.changed == {"g/a", "g/b"}
 
 

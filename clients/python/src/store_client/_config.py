@@ -10,9 +10,10 @@ from collections.abc import Mapping
 from functools import partial
 from typing import Any, NamedTuple
 
+from . import _process
 from ._cache import FALLBACK_SECONDS
 from ._connection import Method
-from ._errors import StoreError
+from ._errors import MovedError, StoreError
 from ._forks import Child
 from ._listener import Callback
 from ._retries import jitter
@@ -40,7 +41,8 @@ Entries = Mapping[Name, pb.ConfigEntry]
 def resolve_request(
     namespace: str, group: str, name: str, instance: str, labels: Mapping[str, str] | None
 ) -> pb.ConfigGetRequest:
-    key, identity = pb.ConfigKey(group=group, name=name), pb.ConfigInstance(id=instance, labels=labels)
+    key = pb.ConfigKey(group=group, name=name)
+    identity = pb.ConfigInstance(id=instance or _process.current.instance_id.get(), labels=labels)
     return pb.ConfigGetRequest(namespace=namespace, key=key, seen_by=identity, resolve=True, with_json=True)
 
 
@@ -99,14 +101,13 @@ class ConfigSubscriber(Resource):
             raise TypeError("instance and labels must be strings")
         listed = ", ".join([*map("/".join, names), *groups])
         super().__init__(session, f"the subscription to {listed[:300]}")
-        self.inheritable = options.inherit
-        self.reports = options.inherit and bool(options.instance)
+        self.inheritable = self.reports = options.inherit
         self.accepted: Accepted | None = None
         self.unresolved: StoreError | None = None
         self.options = options
         self._request = pb.ConfigSubscription(
             namespace=self.namespace,
-            instance=pb.ConfigInstance(id=options.instance, labels=options.labels),
+            instance=pb.ConfigInstance(labels=options.labels),
             entries=[pb.ConfigKey(group=group, name=name) for group, name in names],
             groups=groups,
             with_json=True,
@@ -179,11 +180,24 @@ class ConfigSubscriber(Resource):
             saved = None
         self.saved = saved
         self.spawn(self._deliver)
-        await self.keep_streaming(self._stream, 0 if saved is None else FALLBACK_SECONDS + 1)
+        listeners, on_new_id = self.session.process.instance_id.listeners, partial(self.session.submit, self._rename)
+        listeners.add(on_new_id)
+        try:
+            await self.keep_streaming(self._stream, 0 if saved is None else FALLBACK_SECONDS + 1)
+        finally:
+            listeners.discard(on_new_id)
+
+    def _instance_id(self) -> str:
+        return self.options.instance or self.session.process.instance_id.get()
+
+    async def _rename(self) -> None:
+        if self._subscription and self._request.instance.id != self._instance_id():
+            self._subscription.end(MovedError())
 
     async def _stream(self) -> None:
         if self._is_full():
             await self.changed.wait(lambda: not self._queue)
+        self._request.instance.id = self._instance_id()
         command = SubscriptionCommand(config=self._request)
         command.config.at_least_revision = max(self._revision, self.session.written_revision)
         command.config.serializable = self.known is not None

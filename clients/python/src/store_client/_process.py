@@ -22,6 +22,7 @@ from pathlib import Path
 from typing import Protocol
 
 from ._forks import Descriptor, Family
+from ._identity import DefaultInstanceId
 from ._threads import Signal
 
 _TASKS = Path("/proc/self/task")
@@ -49,6 +50,7 @@ class Process:
         # Keeps the parent's sessions reachable, so that their finalizers do not run in the child.
         self._parent = parent
         self.sessions: set[ProcessSession] = set()
+        self.instance_id: DefaultInstanceId = DefaultInstanceId(parent.instance_id if parent else None)
         self.family: Family = Family()
         if parent:
             self.family = Family(parent.family, [one for session in parent.sessions for one in session.reporting()])

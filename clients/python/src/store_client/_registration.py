@@ -148,6 +148,7 @@ class Registrar(Resource):
             self._unsettled -= 1
             self._registered, self._outdated = True, False
             self._confirm(True)
+            self.session.process.instance_id.registered(self._ref.service, self._ref.node, self._ref.id)
 
     def drain(self, seconds: float) -> None:
         """Starts to drain and then to close, from any thread."""

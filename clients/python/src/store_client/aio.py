@@ -314,8 +314,11 @@ class Client(_base.BaseClient):
         """Follows a configuration entry, and returns once its current state has been delivered.
 
         `apply` gets each version in order, and accepts it by returning or rejects it by raising. A coroutine function
-        runs on the caller's event loop. A plain function runs on a background thread, because it may block. Canary
-        rules select by `instance` and `labels`. With a `cache` directory, the subscription starts during an outage.
+        runs on the caller's event loop. A plain function runs on a background thread, because it may block. With a
+        `cache` directory, the subscription starts during an outage.
+
+        Canary rules select by `instance` and `labels`. The default `instance` is $STORE_INSTANCE, or else
+        "SERVICE/NODE/ID" of the first instance that this process registers, or else a name of this process.
 
         With `resolve`, placeholders are replaced, and `apply` is also called when an entry that they use changes.
         Unless `inherit` is false, the subscription continues in a forked child, which then calls `apply` too.
