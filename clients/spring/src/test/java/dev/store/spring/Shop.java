@@ -8,11 +8,15 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.context.PropertyPlaceholderAutoConfiguration;
+import org.springframework.boot.autoconfigure.ssl.SslProperties;
+import org.springframework.boot.autoconfigure.task.TaskExecutionProperties;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Name;
 import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
 import org.springframework.cloud.autoconfigure.RefreshAutoConfiguration;
 import org.springframework.cloud.context.config.annotation.RefreshScope;
@@ -30,7 +34,12 @@ import reactor.core.publisher.Flux;
     ConfigurationPropertiesRebinderAutoConfiguration.class,
     StoreAutoConfiguration.class
 })
-@EnableConfigurationProperties({Shop.Settings.class, Shop.Fixed.class})
+@EnableConfigurationProperties({
+    Shop.Settings.class,
+    Shop.Fixed.class,
+    SslProperties.class,
+    TaskExecutionProperties.class
+})
 @PropertySource("classpath:shop-defaults.properties")
 class Shop {
     /** Properties with defaults, a list, and a map and a nested bean without setters. */
@@ -86,7 +95,9 @@ class Shop {
 
     /** Properties that only a start reads. */
     @ConfigurationProperties("fixed")
-    record Fixed(int size) {}
+    record Fixed(int size, @Name("other") Map<String, String> renamed, Nested nested) {
+        record Nested(List<String> hosts) {}
+    }
 
     /** A resource that can exist only once. */
     record Connection(AtomicBoolean open, int port) implements LongSupplier, AutoCloseable {
@@ -116,6 +127,33 @@ class Shop {
         Pool pool = new Pool();
         pool.setSize(50);
         return pool;
+    }
+
+    @Bean
+    @ConfigurationProperties("fixed.nested.pool")
+    Pool belowARecord() {
+        return new Pool();
+    }
+
+    @Bean
+    @ConfigurationProperties("server.pool")
+    Pool amongSpringsSettings() {
+        return new Pool();
+    }
+
+    /** Stands for a connection pool, which Spring Cloud does not refresh. */
+    @Bean
+    @ConfigurationProperties("never")
+    Pool neverRefreshed() {
+        return new Pool();
+    }
+
+    /** Stands for a bean that replaces an auto-configured one. */
+    @Bean
+    @RefreshScope
+    Supplier<String> threadNames(TaskExecutionProperties tasks, @Value("${spring.own:}") String suffix) {
+        String name = tasks.getThreadNamePrefix() + suffix;
+        return () -> name;
     }
 
     @Bean

@@ -1,6 +1,5 @@
 package dev.store.spring.config;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -9,20 +8,15 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import org.springframework.aop.support.AopUtils;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBean;
-import org.springframework.boot.context.properties.bind.BindMethod;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
 
 /**
- * The values that only a start applies: those of records and other constructor-bound classes, the {@code @Value} injections of
- * singletons, the active profiles, and the settings of the web server. Create it before the first refresh.
+ * The values that only a start applies: those of {@linkplain PropertiesBean#fixed fixed} beans, the {@code @Value} injections of
+ * singletons, the active profiles, and most {@link FrameworkSettings}. Create it before the first refresh.
  */
 final class StartValues {
     private static final String APPLICATION = "the application";
-    private static final List<String> START_SETTINGS = List.of(
-            "server.port", "server.address", "server.ssl", "server.servlet", "management.server", "spring.main");
 
     /** A value that its holder has not taken. The holder is usually the class of a bean. */
     record Missed(String holder, String key) {}
@@ -49,15 +43,19 @@ final class StartValues {
         Map<Missed, String> missed = new HashMap<>();
         Set<String> keys = new HashSet<>(now.keys());
         keys.addAll(started.keys());
-        Map<String, List<ConfigurationPropertyName>> prefixes = fixedPrefixes();
+        keys.removeIf(key -> Objects.equals(now.getProperty(key), started.getProperty(key)));
+        List<PropertiesBean> beans = PropertiesBean.all(context);
+        FrameworkSettings framework = new FrameworkSettings(context);
         for (String key : keys) {
-            ConfigurationPropertyName name = ConfigurationPropertyName.adapt(key, '.');
-            prefixes.forEach((holder, fixed) -> {
-                if (fixed.stream().anyMatch(prefix -> prefix.equals(name) || prefix.isAncestorOf(name))
-                        && !Objects.equals(now.getProperty(key), started.getProperty(key))) {
-                    missed.put(new Missed(holder, key), String.valueOf(now.getProperty(key)));
-                }
-            });
+            String value = String.valueOf(now.getProperty(key));
+            List<PropertiesBean> binding =
+                    beans.stream().filter(bean -> bean.binds(key)).toList();
+            binding.stream()
+                    .filter(PropertiesBean::fixed)
+                    .forEach(bean -> missed.put(new Missed(bean.className(), key), value));
+            if (framework.needsRestart(key, binding)) {
+                missed.put(new Missed(APPLICATION, key), value);
+            }
         }
         addInjections(now, missed);
         Set<String> profiles = new TreeSet<>(List.of(now.getActiveProfiles()));
@@ -65,21 +63,6 @@ final class StartValues {
             missed.put(new Missed(APPLICATION, "spring.profiles.active"), profiles.toString());
         }
         return missed;
-    }
-
-    private Map<String, List<ConfigurationPropertyName>> fixedPrefixes() {
-        Map<String, List<ConfigurationPropertyName>> prefixes = new HashMap<>();
-        prefixes.put(
-                APPLICATION,
-                START_SETTINGS.stream().map(ConfigurationPropertyName::of).toList());
-        for (ConfigurationPropertiesBean bean :
-                ConfigurationPropertiesBean.getAll(context).values()) {
-            if (bean.asBindTarget().getBindMethod() == BindMethod.VALUE_OBJECT) {
-                prefixes.computeIfAbsent(bean.asBindTarget().getType().toClass().getName(), type -> new ArrayList<>())
-                        .add(ConfigurationPropertyName.of(bean.getAnnotation().prefix()));
-            }
-        }
-        return prefixes;
     }
 
     private void addInjections(DetachedEnvironment now, Map<Missed, String> missed) {

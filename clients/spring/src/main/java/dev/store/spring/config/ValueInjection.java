@@ -60,4 +60,9 @@ record ValueInjection(DependencyDescriptor point, String expression) {
         }
         return Collections.unmodifiableList(points);
     }
+
+    /** Whether the expression has a placeholder for this key. */
+    boolean names(String key) {
+        return expression.contains("${" + key + "}") || expression.contains("${" + key + ":");
+    }
 }
