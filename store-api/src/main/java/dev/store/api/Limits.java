@@ -159,6 +159,9 @@ public final class Limits {
     /** Longest group or name of a configuration entry, in characters. */
     public static final int CONFIG_NAME_CHARACTERS = 128;
 
+    /** Longest instance id of a subscriber, in characters. The name of any registered instance, SERVICE/NODE/ID, fits. */
+    public static final int CONFIG_INSTANCE_CHARACTERS = DISCOVERY_NAME_CHARACTERS + 2 * (1 + INSTANCE_ID_CHARACTERS);
+
     /** Longest content of a configuration entry, in bytes. */
     public static final int CONFIG_CONTENT_BYTES = 960 * 1024;
 

@@ -97,6 +97,17 @@ public final class ResumingStream<Q, R> implements LiveResource {
         tasks.start(this::connect);
     }
 
+    /** Replaces the open stream with a new one, as in a planned move. */
+    public void reopen() {
+        tasks.execute(() -> {
+            Attempt attempt = latest;
+            if (attempt != null && !attempt.over) {
+                attempt.onEnd(null);
+                attempt.cancel();
+            }
+        });
+    }
+
     /** Runs a task in turn with the owner's methods, unless the loop ends first. */
     public void execute(Runnable task) {
         tasks.execute(task);

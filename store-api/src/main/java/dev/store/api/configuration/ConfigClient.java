@@ -92,14 +92,14 @@ public final class ConfigClient {
     public CompletableFuture<ConfigVersion> resolved(String entry, Identity instance) {
         return get(ConfigGetRequest.newBuilder()
                 .setKey(key(entry))
-                .setSeenBy(instance.toProto())
+                .setSeenBy(instance.toProto(calls))
                 .setResolve(true)
                 .setWithJson(true));
     }
 
     /** The version that an instance should see, taking a canary release into account. */
     public CompletableFuture<ConfigVersion> seenBy(String entry, Identity instance) {
-        return get(ConfigGetRequest.newBuilder().setKey(key(entry)).setSeenBy(instance.toProto()));
+        return get(ConfigGetRequest.newBuilder().setKey(key(entry)).setSeenBy(instance.toProto(calls)));
     }
 
     private CompletableFuture<ConfigVersion> get(ConfigGetRequest.Builder request) {

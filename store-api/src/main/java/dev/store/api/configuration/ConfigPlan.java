@@ -18,29 +18,38 @@ public final class ConfigPlan {
 
     private final Calls calls;
     private final ConfigSubscription subscription;
+    private final Identity identity;
     private final @Nullable Path cache;
     private final Duration cacheAfter;
     private final boolean cacheSecrets;
 
     ConfigPlan(Calls calls) {
-        this(calls, ConfigSubscription.newBuilder().setWithJson(true).build(), null, CACHE_AFTER, false);
+        this(
+                calls,
+                ConfigSubscription.newBuilder().setWithJson(true).build(),
+                Identity.ofApplication(),
+                null,
+                CACHE_AFTER,
+                false);
     }
 
     private ConfigPlan(
             Calls calls,
             ConfigSubscription subscription,
+            Identity identity,
             @Nullable Path cache,
             Duration cacheAfter,
             boolean cacheSecrets) {
         this.cacheSecrets = cacheSecrets;
         this.calls = calls;
         this.subscription = subscription;
+        this.identity = identity;
         this.cache = cache;
         this.cacheAfter = cacheAfter;
     }
 
     private ConfigPlan with(ConfigSubscription.Builder changed) {
-        return new ConfigPlan(calls, changed.build(), cache, cacheAfter, cacheSecrets);
+        return new ConfigPlan(calls, changed.build(), identity, cache, cacheAfter, cacheSecrets);
     }
 
     /** Adds an entry, {@code group/name}, which need not exist yet. */
@@ -53,9 +62,12 @@ public final class ConfigPlan {
         return with(subscription.toBuilder().addGroups(group));
     }
 
-    /** Sets the subscriber's identity, which canary rules select by and which appears in the rollout status. */
+    /**
+     * Sets the subscriber's identity, which canary rules select by and which appears in the rollout status. The default is
+     * {@link Identity#ofApplication}.
+     */
     public ConfigPlan as(Identity identity) {
-        return with(subscription.toBuilder().setInstance(identity.toProto()));
+        return new ConfigPlan(calls, subscription, identity, cache, cacheAfter, cacheSecrets);
     }
 
     /**
@@ -75,7 +87,7 @@ public final class ConfigPlan {
      * if an earlier run has saved all subscribed entries; until then, the subscription waits for the cluster.
      */
     public ConfigPlan cachedIn(Path directory) {
-        return new ConfigPlan(calls, subscription, directory, cacheAfter, cacheSecrets);
+        return new ConfigPlan(calls, subscription, identity, directory, cacheAfter, cacheSecrets);
     }
 
     /**
@@ -83,12 +95,12 @@ public final class ConfigPlan {
      * start from the cache.
      */
     public ConfigPlan cacheSecrets() {
-        return new ConfigPlan(calls, subscription, cache, cacheAfter, true);
+        return new ConfigPlan(calls, subscription, identity, cache, cacheAfter, true);
     }
 
     /** Sets how long to wait for a member before starting from the cache. The default is 3 s. */
     public ConfigPlan cacheAfter(Duration timeout) {
-        return new ConfigPlan(calls, subscription, cache, timeout, cacheSecrets);
+        return new ConfigPlan(calls, subscription, identity, cache, timeout, cacheSecrets);
     }
 
     /**
@@ -106,6 +118,7 @@ public final class ConfigPlan {
         ConfigSubscriber subscriber = new ConfigSubscriber(
                 calls,
                 subscription.toBuilder().setNamespace(calls.namespace()).build(),
+                identity,
                 listener,
                 cache == null ? null : cache(cache));
         subscriber.begin(cacheAfter);

@@ -3,6 +3,7 @@ package dev.store.api.configuration;
 import static dev.store.api.client.ResumingStream.notice;
 
 import dev.store.api.client.Calls;
+import dev.store.api.client.DefaultInstanceId;
 import dev.store.api.client.LiveResource;
 import dev.store.api.client.ResumingStream;
 import dev.store.api.client.RetryTable;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
 public final class ConfigSubscriber implements LiveResource, AutoCloseable {
     private final Calls calls;
     private final ConfigSubscription subscription;
+    private final Identity identity;
+    private final Runnable onNewId = this::reopen;
     private final ConfigListener listener;
     private final @Nullable CacheWriter files;
     private final OpenCaches.@Nullable Cache openCache;
@@ -36,9 +39,14 @@ public final class ConfigSubscriber implements LiveResource, AutoCloseable {
     private final DeliveredVersions versions;
 
     ConfigSubscriber(
-            Calls calls, ConfigSubscription subscription, ConfigListener listener, @Nullable ConfigCache cache) {
+            Calls calls,
+            ConfigSubscription subscription,
+            Identity identity,
+            ConfigListener listener,
+            @Nullable ConfigCache cache) {
         this.calls = calls;
         this.subscription = subscription;
+        this.identity = identity;
         this.listener = listener;
         this.files = cache == null
                 ? null
@@ -52,10 +60,18 @@ public final class ConfigSubscriber implements LiveResource, AutoCloseable {
         if (openCache != null) {
             calls.caches().add(openCache);
         }
+        if (identity.hasDefaultId()) {
+            DefaultInstanceId.of(calls).addListener(onNewId);
+        }
         loop.start();
         if (files != null) {
             calls.after(cacheAfter, () -> loop.execute(versions::beginFromCache));
         }
+    }
+
+    /** Resumes on a new stream, with the current id, and at a revision that is at least the newest that the client has seen. */
+    void reopen() {
+        loop.reopen();
     }
 
     /** Completes when the initial state has been delivered, from the cluster or from the cache. */
@@ -109,7 +125,7 @@ public final class ConfigSubscriber implements LiveResource, AutoCloseable {
         public Calls.Stream<ConfigSubscribeRequest> open(Calls.StreamListener<ConfigSubscribeResponse> responses) {
             // Whichever member responds, the state must be at least as new as what this client has seen or written.
             ConfigSubscribeRequest start = ConfigSubscribeRequest.newBuilder()
-                    .setStart(versions.resume(calls.seen()))
+                    .setStart(versions.resume(calls.seen()).toBuilder().setInstance(identity.toProto(calls)))
                     .build();
             return calls.subscribe(start, responses);
         }
@@ -133,6 +149,7 @@ public final class ConfigSubscriber implements LiveResource, AutoCloseable {
 
         @Override
         public void onEnded(@Nullable StoreException cause) {
+            DefaultInstanceId.of(calls).removeListener(onNewId);
             if (files != null) {
                 notice(files::flush);
             }

@@ -3,6 +3,7 @@ package dev.store.api.discovery;
 import dev.store.api.Internal;
 import dev.store.api.Limits;
 import dev.store.api.client.Calls;
+import dev.store.api.client.DefaultInstanceId;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.v1.DeregisterRequest;
@@ -74,7 +75,8 @@ public final class ServicesClient {
     /**
      * Registers an instance and, if it is ephemeral, sends heartbeats until it is closed. All instances of a client
      * share one heartbeat stream. If the cluster removes the instance during a long outage, the client registers it
-     * again in its latest state. Registering the same instance again replaces the earlier registration.
+     * again in its latest state. Registering the same instance again replaces the earlier registration. The client's first
+     * instance also names its configuration subscriptions, unless they have an id.
      *
      * <p>If you complete the future first, by cancelling it or with {@code orTimeout}, the registration is rolled back.
      * After a failure with an unknown outcome, the instance may be registered: register it again, or
@@ -91,6 +93,10 @@ public final class ServicesClient {
                                 .thenAccept(response -> {
                                     registered.registered(response);
                                     own().take(registered, startNanos);
+                                    InstanceRef name = registered.name();
+                                    DefaultInstanceId.of(calls)
+                                            .registered(DefaultInstanceId.ofInstance(
+                                                    name.getService(), name.getNode(), name.getId()));
                                 }))
                 .thenCompose(done -> registered.repeatReports())
                 .whenComplete((done, failure) -> {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         header = "Run a command with the values of entries as environment variables.",
         description = {
             "The key db.hosts[0] becomes the variable DB_HOSTS_0. Values never pass through a shell. Signals are passed"
-                    + " on, and the exit code is that of COMMAND. The instance id defaults to the host name.",
+                    + " on, and the exit code is that of COMMAND. The instance id defaults to $STORE_INSTANCE, or else to a name of this process.",
             "With --restart, a command that fails to start with new values runs with the old ones again, and"
                     + " `store config receipts` shows the rejection."
         },
@@ -270,7 +270,7 @@ public final class ExecCommand extends StreamCommand {
         return new Reaction(restart, restart ? check : StartCheck.NONE, lock, name);
     }
 
-    /** The instance id is not part of the file's name, because a container gets a new host name at each start. */
+    /** The instance id is not part of the file's name, because it can change with each start. */
     private @Nullable VariableCache cache(Inputs inputs, Consumer<String> log) {
         if (cacheDirectory == null) {
             return null;

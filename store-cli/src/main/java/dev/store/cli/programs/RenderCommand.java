@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Renders a FreeMarker template, or writes one entry, and does so again after each change. The file is replaced"
                     + " atomically. If the template or the check fails, the old file stays, and `store config receipts`"
-                    + " shows the reason. The instance id defaults to the host name.",
+                    + " shows the reason. The instance id defaults to $STORE_INSTANCE, or else to a name of this process.",
             "Templates call entry(\"GROUP/NAME\"), value(\"GROUP/NAME\", \"KEY\"), key(\"KEY\"), keys(\"PREFIX\") and"
                     + " service(\"NAME\").",
             "Runs until Ctrl-C, and keeps the file while the cluster is unavailable."

@@ -1,17 +1,17 @@
 package dev.store.cli.programs;
 
+import dev.store.api.client.DefaultInstanceId;
 import dev.store.api.client.StoreClient;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
-import dev.store.cli.command.HostName;
 import dev.store.cli.command.StreamCommand;
 import dev.store.cli.configuration.ConfigIdentity;
 import dev.store.cli.print.Text;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -52,10 +52,13 @@ final class UpdateOptions {
     }
 
     /** Without an id, the instance would be missing from the rollout status and from canary releases by percentage. */
-    Inputs inputs(StoreClient client, StreamCommand command) throws IOException {
+    Inputs inputs(StoreClient client, StreamCommand command) {
         ConfigInstance instance = identity.instance();
         if (instance.getId().isEmpty()) {
-            instance = instance.toBuilder().setId(HostName.of(command.context)).build();
+            Map<String, String> environment = command.context.environment();
+            String id = DefaultInstanceId.fromEnvironment(environment)
+                    .orElseGet(() -> DefaultInstanceId.ofProcess("store", environment));
+            instance = instance.toBuilder().setId(id).build();
         }
         return new Inputs(client, instance, Duration.ofMillis(command.cluster.timeoutMillis()), log(command.context));
     }

@@ -1,12 +1,13 @@
 package dev.store.cli.services;
 
+import dev.store.api.client.DefaultInstanceId;
 import dev.store.api.client.StoreClient;
 import dev.store.api.discovery.RegisteredInstance;
 import dev.store.api.discovery.Registration;
+import dev.store.api.internal.HostName;
 import dev.store.api.text.HostPort;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.Durations;
-import dev.store.cli.command.HostName;
 import dev.store.cli.command.ListOptions;
 import dev.store.cli.command.NamedValues;
 import dev.store.cli.command.StreamCommand;
@@ -37,7 +38,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Without --ttl, the instance is persistent and stays until it is deregistered. With --ttl,"
                     + " it is kept alive until Ctrl-C or until COMMAND exits, and is then deregistered.",
-            "The exit code is that of COMMAND.",
+            "COMMAND gets the instance's name, SERVICE/NODE/ID, in $STORE_INSTANCE. The exit code is that of COMMAND.",
             "If the cluster is unavailable, COMMAND starts after --timeout, and is registered as soon as possible.",
             "On SIGINT or SIGTERM, the instance is deregistered first, and then COMMAND is terminated."
         },
@@ -196,6 +197,7 @@ final class ServiceRegister extends StreamCommand {
     private int runCommand(RetriedRegistration registered, long graceMillis) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         UserEnvironment.restore(builder.environment());
+        builder.environment().put(DefaultInstanceId.VARIABLE, DefaultInstanceId.ofInstance(service, node, id));
         ProcessTree process;
         try {
             process = new ProcessTree(builder);
@@ -257,7 +259,7 @@ final class ServiceRegister extends StreamCommand {
     private Registration registration() throws IOException {
         HostPort hostPort = hostPort();
         if (node.isEmpty()) {
-            node = HostName.of(context);
+            node = HostName.of(context.environment());
         }
         if (id.isEmpty()) {
             id = Integer.toString(hostPort.port());

@@ -27,6 +27,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "By default, lists the instances that are passing or warning, and not draining. Reads the"
                     + " contacted member's local state, unless you pass --linearizable.",
+            "In canary rules and the rollout status, an instance is named SERVICE/NODE/ID.",
             "The exit code is 1 if no instance matches."
         },
         footer = {

@@ -21,7 +21,7 @@ final class ConfigurationExamples {
             try (LiveConfig config = store.config()
                     .follow()
                     .entry("shop/limits.yaml")
-                    .as(Identity.of("payments-1").label("zone", "b"))
+                    .as(Identity.ofApplication().label("zone", "b"))
                     .cachedIn(directory)
                     .open(Duration.ofSeconds(10))) {
                 config.onKey("shop/limits.yaml", "max", (before, now) -> System.out.println(before + " -> " + now));

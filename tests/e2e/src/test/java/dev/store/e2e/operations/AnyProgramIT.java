@@ -160,6 +160,24 @@ class AnyProgramIT {
     }
 
     @Test
+    void commandsOnOneHostDifferAndARegisteredOneHasItsInstancesName() {
+        launch(
+                "service,register,web,127.0.0.1:80,--node,host,--ttl,30s,--,bin/store,exec,--entry,app/main,--,sh,program");
+        launch("render,--entry,app/main,--to,one");
+        launch("render,--entry,app/main,--to,two");
+        Supplier<List<String>> ids = () -> config.receipts("app/main").join().subscribers().stream()
+                .filter(Receipts.Subscriber::upToDate)
+                .map(Receipts.Subscriber::id)
+                .toList();
+        try {
+            Await.until(WAIT, "three subscribers", () -> ids.get().size() == 3);
+            assertThat(ids.get()).doesNotHaveDuplicates().contains("web/host/80");
+        } finally {
+            started.getFirst().descendants().forEach(ProcessHandle::destroyForcibly);
+        }
+    }
+
+    @Test
     void aFileFollowsItsInputsAndSurvivesBrokenVersions() throws Exception {
         register("b", "::1");
         Files.writeString(

@@ -187,11 +187,11 @@ public final class ConfigRequests {
     }
 
     public static void instance(ConfigInstance instance) {
-        if (instance.getId().length() > Limits.CONFIG_NAME_CHARACTERS) {
+        if (instance.getId().length() > Limits.CONFIG_INSTANCE_CHARACTERS) {
             throw invalid(
                     "instance.id",
                     instance.getId().length() + " characters",
-                    "at most " + Limits.CONFIG_NAME_CHARACTERS);
+                    "at most " + Limits.CONFIG_INSTANCE_CHARACTERS);
         }
         printable("instance.id", instance.getId());
         labels(instance.getLabelsMap());
@@ -216,8 +216,9 @@ public final class ConfigRequests {
             throw invalid("rule", "empty", "instances, labels, cidrs or percent");
         }
         rule.getInstancesList().forEach(id -> {
-            if (id.isEmpty() || id.length() > Limits.CONFIG_NAME_CHARACTERS) {
-                throw invalid("rule.instances", id.length() + " characters", "1 to " + Limits.CONFIG_NAME_CHARACTERS);
+            if (id.isEmpty() || id.length() > Limits.CONFIG_INSTANCE_CHARACTERS) {
+                throw invalid(
+                        "rule.instances", id.length() + " characters", "1 to " + Limits.CONFIG_INSTANCE_CHARACTERS);
             }
             printable("rule.instances", id);
         });
