@@ -9,10 +9,14 @@ import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.GrayRule;
 import dev.store.api.configuration.Harm;
+import dev.store.api.configuration.Release;
+import dev.store.api.text.HostPort;
+import dev.store.harness.FaultProxy;
 import dev.store.testing.TestNamespace;
 import dev.store.testing.junit.StoreTest;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +48,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.cloud.context.encrypt.EncryptorFactory;
+import org.springframework.cloud.context.environment.EnvironmentChangeEvent;
 import org.springframework.cloud.context.refresh.ContextRefresher;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.core.env.ConfigurableEnvironment;
@@ -324,6 +330,75 @@ class RefreshTest {
                 awaitAccepted(MAIN);
             }
         }
+    }
+
+    @Test
+    void onlyTheSettingsThatARefreshMissesNeedARestart() {
+        publish(MAIN, "size: 1");
+        try (ConfigurableApplicationContext running =
+                start("running", "--spring.cloud.refresh.never-refreshable=neverRefreshed")) {
+            for (String missed : List.of(
+                    "spring.ssl.bundle.pem.web.keystore.certificate: new.pem",
+                    "server.tomcat.threads.max: 5",
+                    "server.http2.enabled: true",
+                    "spring.threads.virtual.enabled: true",
+                    "management.endpoints.web.exposure.include: health",
+                    "logging.file.name: shop.log",
+                    "logging.level.sql: warn",
+                    "store.discovery.shutdown-delay: 1s",
+                    "never.size: 2",
+                    "fixed.other.a.b: c",
+                    "fixed.nested.hosts: [a]")) {
+                publish(MAIN, missed);
+                awaitNeedsRestart(MAIN);
+                publish(MAIN, "size: 1");
+                awaitAccepted(MAIN);
+            }
+            publish(MAIN, """
+                    fixed.nested.pool.size: 2
+                    fixed.unused: 1
+                    server.pool.size: 3
+                    spring.task.execution.thread-name-prefix: a
+                    spring.own: b
+                    logging.level.shop: warn
+                    store.hours: 8
+                    """);
+            awaitAccepted(MAIN);
+            assertThat(running.getBean("belowARecord", Shop.Pool.class).getSize())
+                    .isEqualTo(2);
+            assertThat(running.getBean("amongSpringsSettings", Shop.Pool.class).getSize())
+                    .isEqualTo(3);
+            assertThat(running.getBean("threadNames", Supplier.class).get()).isEqualTo("ab");
+        }
+    }
+
+    @Test
+    void aPublicationThatSpansTwoImportsIsAppliedAsAWhole() {
+        HostPort node = HostPort.parse(namespace.endpoints(), null);
+        List<String> seen = new CopyOnWriteArrayList<>();
+        try (FaultProxy proxy = FaultProxy.open(
+                        new InetSocketAddress("127.0.0.1", 0), () -> new InetSocketAddress(node.host(), node.port()));
+                ConfigurableApplicationContext running = start("running", "--store.endpoints=" + proxy.endpoint())) {
+            ConfigurableEnvironment environment = running.getEnvironment();
+            running.addApplicationListener(event -> {
+                if (event instanceof EnvironmentChangeEvent) {
+                    seen.add(environment.getProperty("a") + " " + environment.getProperty("b"));
+                }
+            });
+            // Each entry then takes much longer to arrive than the refresher waits for further changes.
+            proxy.limitBandwidth(1_000_000);
+            config.publish(Release.of(large(MAIN, "a: 1"), large("spring/shop-prod.yml", "b: 1")))
+                    .join();
+            awaitAccepted(MAIN);
+            awaitAccepted("spring/shop-prod.yml");
+            assertThat(seen).containsExactly("1 1");
+        }
+    }
+
+    private static Draft large(String entry, String line) {
+        StringBuilder yaml = new StringBuilder(line);
+        new Random(1).longs(40_000).forEach(noise -> yaml.append("\n#").append(Long.toHexString(noise)));
+        return Draft.of(entry, yaml.toString()).as(ConfigFormat.YAML);
     }
 
     @Test

@@ -99,6 +99,9 @@ final class DeliveredVersions {
         if (message.getPartial()) {
             return;
         }
+        if (staged != null) {
+            staged.reached(message.getHeader().getRevision());
+        }
         if (message.getInStep()) {
             inStep();
         } else if (streamInStep) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ public final class StagedConfig implements LiveResource, AutoCloseable {
 
     /** Replaced after the last message of each revision, so that it never has half of one. */
     @GuardedBy("this")
-    private Snapshot newest = new Snapshot(Map.of(), false);
+    private Snapshot newest = new Snapshot(Map.of(), false, Map.of(), 0, 0);
 
     /** Whether a snapshot has been taken. Earlier changes outdate nothing. */
     @GuardedBy("this")
@@ -47,14 +48,15 @@ public final class StagedConfig implements LiveResource, AutoCloseable {
      * @param confirmed whether they come from the cluster; otherwise they come from the cache, or have not arrived
      * @param unresolved the entries whose placeholders cannot be replaced; {@code versions} has their last good version, if
      *     any. The member has already recorded this as a rejection.
+     * @param fromRevision the first revision at which the cluster is known to have had these versions; 0 unless confirmed
+     * @param toRevision the last such revision
      */
     public record Snapshot(
-            Map<ConfigName, ConfigVersion> versions, boolean confirmed, Map<ConfigName, StoreException> unresolved) {
-        /** Creates a snapshot without unresolved entries. */
-        public Snapshot(Map<ConfigName, ConfigVersion> versions, boolean confirmed) {
-            this(versions, confirmed, Map.of());
-        }
-
+            Map<ConfigName, ConfigVersion> versions,
+            boolean confirmed,
+            Map<ConfigName, StoreException> unresolved,
+            long fromRevision,
+            long toRevision) {
         /** Returns the version of an entry, if the entry exists. */
         public Optional<ConfigVersion> version(String entry) {
             return Optional.ofNullable(versions.get(ConfigName.of(entry))).filter(version -> !version.deleted());
@@ -72,6 +74,12 @@ public final class StagedConfig implements LiveResource, AutoCloseable {
         private final Map<ConfigName, StoreException> unresolved = new HashMap<>();
         private boolean confirmed;
         private boolean changed;
+        private long revision;
+
+        /** Notes the revision of a message that completes a state. */
+        void reached(long revision) {
+            this.revision = revision;
+        }
 
         @Override
         public void onChange(ConfigChange change) {
@@ -106,15 +114,16 @@ public final class StagedConfig implements LiveResource, AutoCloseable {
 
         /** Makes the changes since the last call visible. */
         void publish() {
-            if (!changed) {
-                return;
-            }
-            changed = false;
             boolean outdates;
             synchronized (StagedConfig.this) {
-                newest = new Snapshot(Map.copyOf(versions), confirmed, Map.copyOf(unresolved));
-                outdates = observed;
+                newest = changed
+                        ? new Snapshot(Map.copyOf(versions), confirmed, Map.copyOf(unresolved), revision, revision)
+                        : new Snapshot(
+                                newest.versions(), confirmed, newest.unresolved(), newest.fromRevision(), revision);
+                outdates = changed && observed;
+                StagedConfig.this.notifyAll();
             }
+            changed = false;
             if (outdates) {
                 onChange.run();
             }
@@ -123,6 +132,9 @@ public final class StagedConfig implements LiveResource, AutoCloseable {
         @Override
         public void onInterrupted(StoreException cause) {
             lastError = cause;
+            synchronized (StagedConfig.this) {
+                StagedConfig.this.notifyAll();
+            }
             onInterrupted.accept(cause);
         }
 
@@ -172,6 +184,28 @@ public final class StagedConfig implements LiveResource, AutoCloseable {
     public synchronized Snapshot snapshot() {
         observed = true;
         return newest;
+    }
+
+    /**
+     * Waits until the newest snapshot is at least as new as a revision that the client has seen. A member sends nothing while the
+     * entries do not change, so this reopens the stream. The wait ends early if the subscription is {@linkplain #frozen frozen}.
+     */
+    public synchronized void catchUp(long revision, long deadlineNanos) throws InterruptedException {
+        if (newest.toRevision() < revision) {
+            subscriber.reopen();
+        }
+        while (newest.toRevision() < revision) {
+            long leftNanos = deadlineNanos - System.nanoTime();
+            if (leftNanos <= 0 || frozen()) {
+                return;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
+        }
+    }
+
+    /** Whether the cluster refuses the subscription, or an error has ended it. */
+    public boolean frozen() {
+        return subscriber.frozen();
     }
 
     /** Caches the versions and reports them as running. The result never completes if the subscription closes first. */

@@ -11,8 +11,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  *
  * @param group Group of the entries that an import without a name reads.
  * @param name Name of the application in entry names. Defaults to spring.application.name.
- * @param instance Id of this instance, for canary releases and the rollout status. Defaults to the application name and
- *     the host.
+ * @param instance Id of this instance, for canary releases and the rollout status. Defaults to STORE_INSTANCE, or else to the
+ *     name of its registration, SERVICE/NODE/ID.
  * @param labels Labels of this instance, for canary releases.
  * @param cache Directory that caches the configuration, so that the application can start while the cluster is down.
  * @param patience Startup timeout: how long to wait for the cluster.

@@ -27,7 +27,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 public final class ConfigRefresher implements ApplicationListener<ApplicationReadyEvent>, DisposableBean {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigRefresher.class);
 
-    /** The debounce delay. The entries of one release arrive one by one, and should cause one refresh. */
+    /** The debounce delay. The imports that one publication changes usually arrive within it, and then need not be asked again. */
     private static final long GATHER_MS = 50;
 
     private final FollowedEntries entries;
@@ -68,7 +68,7 @@ public final class ConfigRefresher implements ApplicationListener<ApplicationRea
             return;
         }
         try {
-            if (entries.acceptIfUnchanged()) {
+            if (!entries.needRefresh()) {
                 return;
             }
             Set<String> keys = refreshBeans(running);

@@ -1,11 +1,11 @@
 package dev.store.spring.config;
 
 import dev.store.api.Limits;
+import dev.store.api.client.DefaultInstanceId;
 import dev.store.api.configuration.Identity;
 import dev.store.spring.StoreProperties;
 import dev.store.spring.config.EntryResource.Kind;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
+import dev.store.spring.discovery.RegisteredName;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -161,15 +161,31 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
                 store.connect(),
                 store.namespace(),
                 settings,
-                identity(binder, store, settings),
+                identity(store, settings),
                 binder.bind("store.config.cache-secrets", Boolean.class).orElse(false));
         bootstrap.registerIfAbsent(FollowedEntries.class, _ -> entries);
+        boolean _ = predictName(bootstrap, binder);
         bootstrap.addCloseListener(closed -> promote(bootstrap, closed.getApplicationContext()));
     }
 
-    private static Identity identity(Binder binder, StoreProperties store, ConfigProperties settings) {
+    /**
+     * Names the subscriptions as the application will register, so that a restarted canary instance starts with its canary version.
+     * Returns whether the entries that were read under an earlier name must be read again.
+     */
+    static boolean predictName(ConfigurableBootstrapContext bootstrap, Binder binder) {
+        EnvironmentLoader loader = bootstrap.getOrElse(EnvironmentLoader.class, null);
+        boolean web = loader != null && loader.isWebApplication(binder);
+        String name = RegisteredName.predict(binder, web).orElseGet(() -> processName(binder));
+        return Objects.requireNonNull(bootstrap.get(FollowedEntries.class)).startAs(name);
+    }
+
+    private static String processName(Binder binder) {
+        return DefaultInstanceId.ofProcess(application(binder, settings(binder)), System.getenv());
+    }
+
+    private static Identity identity(StoreProperties store, ConfigProperties settings) {
         String id = settings.instance();
-        Identity identity = Identity.of(id != null ? id : application(binder, settings) + "/" + host());
+        Identity identity = id != null ? Identity.of(id) : Identity.ofApplication();
         if (!store.zone().isEmpty()) {
             identity = identity.label("zone", store.zone());
         }
@@ -177,14 +193,6 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
             identity = identity.label(label.getKey(), label.getValue());
         }
         return identity;
-    }
-
-    private static String host() {
-        try {
-            return InetAddress.getLocalHost().getHostName();
-        } catch (UnknownHostException e) {
-            return "localhost";
-        }
     }
 
     private static void promote(ConfigurableBootstrapContext bootstrap, ConfigurableApplicationContext application) {
@@ -200,7 +208,11 @@ final class EntryResolver implements ConfigDataLocationResolver<EntryResource>, 
         application.addApplicationListener(event -> {
             if (event instanceof ContextRefreshedEvent refreshed
                     && application.equals(refreshed.getApplicationContext())) {
-                entries.started(application);
+                // The prediction is wrong if the port is random, or if there is no embedded web server.
+                entries.started(
+                        application,
+                        RegisteredName.of(application)
+                                .orElseGet(() -> processName(Binder.get(application.getEnvironment()))));
             }
         });
     }

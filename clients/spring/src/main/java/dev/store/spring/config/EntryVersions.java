@@ -27,6 +27,22 @@ final class EntryVersions {
         open.forEach(subscription -> snapshots.put(subscription, subscription.snapshot()));
     }
 
+    /** The newest revision that has changed one of the subscriptions. */
+    long revision() {
+        return snapshots.values().stream()
+                .mapToLong(StagedConfig.Snapshot::fromRevision)
+                .max()
+                .orElse(0);
+    }
+
+    /** The subscriptions that may lack their part of that revision. One that the cluster refuses must not block the others. */
+    List<StagedConfig> behind() {
+        long revision = revision();
+        return snapshots.keySet().stream()
+                .filter(one -> read(one).toRevision() < revision && !one.frozen())
+                .toList();
+    }
+
     StagedConfig.Snapshot read(EntryResource resource, StagedConfig subscription) {
         used.put(resource, subscription);
         return read(subscription);

@@ -7,8 +7,10 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
 import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.support.EnvironmentPostProcessorApplicationListener;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.MutablePropertySources;
@@ -41,6 +43,13 @@ final class EnvironmentLoader {
         this.activeProfiles = environment.getActiveProfiles();
         this.defaultProfiles = environment.getDefaultProfiles();
         environment.getPropertySources().forEach(source -> initial.add(source.getName()));
+    }
+
+    /** Spring Boot binds {@code spring.main} to the application only after it has loaded the configuration. */
+    boolean isWebApplication(Binder binder) {
+        return binder.bind("spring.main.web-application-type", WebApplicationType.class)
+                        .orElse(application.getWebApplicationType())
+                != WebApplicationType.NONE;
     }
 
     /** Records the sources that the post-processors have added at the start. */

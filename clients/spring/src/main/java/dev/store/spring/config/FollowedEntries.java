@@ -1,5 +1,6 @@
 package dev.store.spring.config;
 
+import dev.store.api.client.DefaultInstanceId;
 import dev.store.api.client.LiveResource;
 import dev.store.api.client.StoreClient;
 import dev.store.api.configuration.ConfigName;
@@ -8,6 +9,7 @@ import dev.store.api.configuration.StagedConfig;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -36,6 +38,8 @@ public final class FollowedEntries implements LiveResource, AutoCloseable {
             "rejected; the application reads secret entries, so only its own log has the reason";
 
     private final StoreClient client;
+    private final Duration timeout;
+    private final boolean hasDefaultId;
     private final @Nullable CacheDirectory cache;
     private final Subscriptions subscriptions;
     private final AtomicLong changes = new AtomicLong();
@@ -63,6 +67,8 @@ public final class FollowedEntries implements LiveResource, AutoCloseable {
     FollowedEntries(
             StoreClient client, String namespace, ConfigProperties settings, Identity identity, boolean cacheSecrets) {
         this.client = client;
+        this.timeout = settings.patience();
+        this.hasDefaultId = settings.instance() == null;
         String directory = settings.cache();
         this.cache = directory == null || directory.isEmpty()
                 ? null
@@ -155,19 +161,25 @@ public final class FollowedEntries implements LiveResource, AutoCloseable {
                 .join();
     }
 
-    /** Accepts the newest versions if their content is what the application runs, so that they need no refresh. */
-    synchronized boolean acceptIfUnchanged() {
-        begin();
+    /**
+     * Returns whether the newest versions call for a refresh now. Accepts them if their content is what the application runs. If they
+     * may be a part of a publication, the listener is called again later.
+     */
+    synchronized boolean needRefresh() {
         try {
+            if (!begin()) {
+                retryLater();
+                return false;
+            }
             accepted.contents.keySet().forEach(this::read);
             boolean unchanged = current.contents.equals(accepted.contents);
             if (unchanged) {
                 accept();
             }
-            return unchanged;
+            return !unchanged;
         } catch (StoreException | ConfigDataResourceNotFoundException e) {
             // The refresh reports this, unless the import has been removed.
-            return false;
+            return true;
         } finally {
             current = accepted;
         }
@@ -178,7 +190,8 @@ public final class FollowedEntries implements LiveResource, AutoCloseable {
         if (startValues == null && application != null) {
             startValues = new StartValues(application);
         }
-        begin();
+        // A manual refresh must also work during an outage.
+        boolean _ = begin();
         try {
             Set<String> keys = refresh.get();
             if (current.contents.isEmpty()) {
@@ -212,12 +225,49 @@ public final class FollowedEntries implements LiveResource, AutoCloseable {
         return restart.missed();
     }
 
-    private void begin() {
-        current = new EntryVersions(subscriptions.all());
+    /**
+     * Makes the newest versions current. Each import has its own subscription, so a publication can arrive in parts. Returns false
+     * if one of them may still be missing after the timeout.
+     */
+    private boolean begin() {
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        try {
+            while (true) {
+                current = new EntryVersions(subscriptions.all());
+                List<StagedConfig> behind = current.behind();
+                if (behind.isEmpty() || System.nanoTime() - deadlineNanos >= 0) {
+                    return behind.isEmpty();
+                }
+                for (StagedConfig subscription : behind) {
+                    subscription.catchUp(current.revision(), deadlineNanos);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
     }
 
-    /** Notes that the application has started with the versions that it has read. */
-    synchronized void started(ConfigurableApplicationContext context) {
+    /**
+     * Sets the default instance id during the start. Returns whether this has discarded what was read under another id. A start
+     * without the cluster keeps its cached versions.
+     */
+    synchronized boolean startAs(String name) {
+        if (!rename(name) || offlineReason != null) {
+            return false;
+        }
+        subscriptions.retain(_ -> false);
+        current = new EntryVersions(List.of());
+        return true;
+    }
+
+    private boolean rename(String name) {
+        return hasDefaultId && DefaultInstanceId.of(client.calls()).expect(name);
+    }
+
+    /** Notes that the application has started with the versions that it has read, and under this name. */
+    synchronized void started(ConfigurableApplicationContext context, String name) {
+        boolean _ = rename(name);
         application = context;
         accept();
     }

@@ -1,5 +1,6 @@
 package dev.store.spring.config;
 
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.bootstrap.ConfigurableBootstrapContext;
@@ -7,8 +8,10 @@ import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEven
 import org.springframework.boot.context.event.ApplicationFailedEvent;
 import org.springframework.boot.context.event.ApplicationStartingEvent;
 import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationListener;
 import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Observes the application's environment just before Spring Boot's post-processors add the configuration to it. */
 final class StartListener implements ApplicationListener<ApplicationEnvironmentPreparedEvent>, Ordered {
@@ -37,8 +40,15 @@ final class StartListener implements ApplicationListener<ApplicationEnvironmentP
 
         @Override
         public void onApplicationEvent(ApplicationEnvironmentPreparedEvent event) {
-            Objects.requireNonNull(event.getBootstrapContext().get(EnvironmentLoader.class))
-                    .started(event.getEnvironment());
+            ConfigurableBootstrapContext bootstrap = event.getBootstrapContext();
+            ConfigurableEnvironment environment = event.getEnvironment();
+            EnvironmentLoader loader = Objects.requireNonNull(bootstrap.get(EnvironmentLoader.class));
+            loader.started(environment);
+            // An entry or a profile may have set the port, which is a part of the instance's name.
+            if (bootstrap.isRegistered(FollowedEntries.class)
+                    && EntryResolver.predictName(bootstrap, Binder.get(environment))) {
+                loader.load(environment, List.of()).copyTo(environment);
+            }
         }
     }
 

@@ -81,9 +81,7 @@ class DiscoveryAutoConfiguration {
         @ConditionalOnMissingBean
         OwnRegistration storeRegistration(
                 DiscoveryProperties settings, StoreProperties store, InetUtils host, Environment environment) {
-            String service = settings.service() == null
-                    ? environment.getProperty("spring.application.name", "application")
-                    : settings.service();
+            String service = RegisteredName.service(Binder.get(environment), settings);
             return new OwnRegistration(settings, store, service, host.findFirstNonLoopbackHostInfo(), environment);
         }
 

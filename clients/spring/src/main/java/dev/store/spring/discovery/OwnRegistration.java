@@ -54,7 +54,7 @@ public final class OwnRegistration implements Registration {
     }
 
     String id() {
-        return settings.instance() == null ? Integer.toString(getPort()) : settings.instance();
+        return RegisteredName.id(settings, getPort());
     }
 
     dev.store.api.discovery.Registration toStore() {
