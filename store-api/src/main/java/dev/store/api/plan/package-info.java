@@ -1,4 +1,4 @@
-/** The comparison of a source with a namespace. The server plans with it, and so does the command line for a source that is too large for a member. */
+/** What the command line and the server share of a release: its source, its steps, its stages and the gate of a stage. */
 @Internal
 @NullMarked
 package dev.store.api.plan;
