@@ -31,7 +31,7 @@ interface Quoting {
         return switch (type) {
             // In well-formed JSON, a placeholder can only be inside a string.
             case CONFIG_TYPE_JSON -> (start, end, value) -> escaped(value.text);
-            case CONFIG_TYPE_YAML -> YamlQuoting.of(content);
+            case CONFIG_TYPE_YAML -> new YamlQuoting(content);
             case CONFIG_TYPE_TOML -> new TomlQuoting(content);
             case CONFIG_TYPE_PROPERTIES -> new PropertiesQuoting(content);
             case CONFIG_TYPE_XML -> new XmlQuoting(content);

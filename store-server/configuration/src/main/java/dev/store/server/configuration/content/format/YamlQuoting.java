@@ -1,5 +1,6 @@
 package dev.store.server.configuration.content.format;
 
+import java.util.regex.Pattern;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.text.FileText;
@@ -28,25 +29,32 @@ final class YamlQuoting implements Quoting {
     /** Parsers of YAML 1.1 refuse it as an unquoted value. */
     private static final String MERGE_KEY = "<<";
 
+    /** Printable ASCII without quotes, escapes, comments and structures, and with no indicator at its start or end. */
+    private static final Pattern ORDINARY = Pattern.compile("[\\w/][ -~&&[^\"'\\\\#\\[{]]*+(?<![ :])");
+
     /** A scalar that contains placeholders. The start offset is inclusive and the end offset is exclusive. */
     private record Scalar(int start, int end, ScalarStyle style) {}
 
     private final String content;
     private final TreeMap<Integer, Scalar> scalars = new TreeMap<>();
 
-    private YamlQuoting(String content) {
+    /** Null until a value needs its position. Parsing takes many times as long as the rest of a resolution. */
+    private @Nullable Boolean wellFormed;
+
+    YamlQuoting(String content) {
         this.content = content;
     }
 
-    /** Malformed content, which only an older release can have accepted, is treated as plain text. */
-    static Quoting of(String content) {
-        YamlQuoting quoting = new YamlQuoting(content);
-        try {
-            quoting.findScalars();
-            return quoting;
-        } catch (YamlEngineException | NumberFormatException e) {
-            return (start, end, value) -> value.text();
+    private boolean isWellFormed() {
+        if (wellFormed == null) {
+            try {
+                findScalars();
+                wellFormed = true;
+            } catch (YamlEngineException | NumberFormatException e) {
+                wellFormed = false;
+            }
         }
+        return wellFormed;
     }
 
     private void findScalars() {
@@ -66,6 +74,23 @@ final class YamlQuoting implements Quoting {
 
     @Override
     public @Nullable String write(int start, int end, Value value) {
+        return fitsAnywhere(value) ? value.text() : atPosition(start, end, value);
+    }
+
+    /** Whether a value is inserted as it is at every position, as most numbers, names and URLs are. */
+    static boolean fitsAnywhere(Value value) {
+        String text = value.text();
+        return (value.wholeOf() == null || value.wholeOf() == ConfigType.CONFIG_TYPE_TEXT)
+                && ORDINARY.matcher(text).matches()
+                && !text.contains(": ")
+                && keepsMeaning(value);
+    }
+
+    /** Malformed content, which only an older release can have accepted, is treated as plain text. */
+    @Nullable String atPosition(int start, int end, Value value) {
+        if (!isWellFormed()) {
+            return value.text();
+        }
         Map.Entry<Integer, Scalar> before = scalars.floorEntry(start);
         Scalar scalar = before == null || before.getValue().end < end ? null : before.getValue();
         String text = value.text();
@@ -111,12 +136,15 @@ final class YamlQuoting implements Quoting {
             // Null if alias expansion makes the tree too large.
             return TreePath.text(tree, Limits.VALUE_BYTES);
         }
-        // A password such as 0123 or NO would become a number or a boolean for a parser of YAML 1.1.
-        boolean unquoted = isPlain(text)
-                && !text.equals(MERGE_KEY)
+        return isPlain(text) && keepsMeaning(value) ? text : '"' + Quoting.escaped(text) + '"';
+    }
+
+    /** A password such as 0123 or NO would become a number or a boolean for a parser of YAML 1.1. */
+    private static boolean keepsMeaning(Value value) {
+        String text = value.text();
+        return !text.equals(MERGE_KEY)
                 && SpringCompatibilityCheck.isUnambiguous(text)
                 && (!value.secretString() || (YamlScalars.keepsText(text) && SpringCompatibilityCheck.keepsText(text)));
-        return unquoted ? text : '"' + Quoting.escaped(text) + '"';
     }
 
     /** Whether a string parses to itself without quotes. */
