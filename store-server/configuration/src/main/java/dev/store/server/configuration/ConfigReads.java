@@ -26,8 +26,8 @@ import dev.store.server.configuration.content.format.ContentParser;
 import dev.store.server.configuration.content.format.JsonCache;
 import dev.store.server.configuration.content.format.LineDiff;
 import dev.store.server.configuration.content.secret.Secrets;
-import dev.store.server.configuration.delivery.EntryResolver;
-import dev.store.server.configuration.delivery.OpenedEntries;
+import dev.store.server.configuration.delivery.ResolvingReader;
+import dev.store.server.configuration.delivery.SharedResolutions;
 import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.ConfigPermissions;
@@ -145,11 +145,11 @@ final class ConfigReads {
         return number == 0 ? null : stored.version(name, number);
     }
 
-    private EntryResolver resolver(ConfigKeyspaceReader stored, CanaryCandidate reader, Caller caller) {
-        return new EntryResolver(
+    private ResolvingReader resolver(ConfigKeyspaceReader stored, CanaryCandidate reader, Caller caller) {
+        return new ResolvingReader(
                 stored,
                 context.secrets(),
-                new OpenedEntries(),
+                new SharedResolutions(),
                 reader,
                 permission -> context.authorizer().require(caller, GET, permission),
                 (name, version) -> context.secrets().audit(caller, GET, name, version));

@@ -1,5 +1,6 @@
 package dev.store.server.configuration.delivery;
 
+import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEntry;
@@ -15,13 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 record Resolution(
         ConfigEntry entry, List<Use> uses, @Nullable StoreException error) {
-    /**
-     * An entry that a placeholder refers to.
-     *
-     * @param version the version that the instance gets; 0 if the entry does not exist for it
-     */
-    record Use(EntryName name, long version, boolean secret, boolean gray) {}
-
     static Resolution failed(ConfigEntry version, List<Use> uses, StoreException error) {
         return new Resolution(
                 ConfigEntry.newBuilder()

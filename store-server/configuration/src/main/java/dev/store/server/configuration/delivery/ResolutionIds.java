@@ -1,5 +1,6 @@
 package dev.store.server.configuration.delivery;
 
+import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import dev.store.api.Limits;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
@@ -28,7 +29,7 @@ final class ResolutionIds {
 
     private ResolutionIds() {}
 
-    static String of(List<Resolution.Use> uses, boolean failed) {
+    static String of(List<Use> uses, boolean failed) {
         return uses.stream()
                 .map(use -> checksum(use.name()) + ":" + use.version())
                 .collect(Collectors.joining(",", failed ? FAILED : "", ""));

@@ -1,5 +1,6 @@
 package dev.store.server.configuration.delivery;
 
+import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -124,11 +125,11 @@ final class ResolvedChanges {
         return context.readForStream(caller, revision, stored -> take(resolver(stored)));
     }
 
-    private EntryResolver resolver(ConfigKeyspaceReader stored) {
-        return new EntryResolver(
+    private ResolvingReader resolver(ConfigKeyspaceReader stored) {
+        return new ResolvingReader(
                 stored,
                 context.secrets(),
-                context.resolutions().opened(),
+                context.resolutions(),
                 subscriber.instance(),
                 this::require,
                 (name, version) -> context.secrets().audit(caller, SubscriberContext.SUBSCRIBE, name, version));
@@ -141,7 +142,7 @@ final class ResolvedChanges {
         }
     }
 
-    private Part take(@Nullable EntryResolver resolver) {
+    private Part take(@Nullable ResolvingReader resolver) {
         Part part = new Part(context.authorizer().table());
         long bytes = 0;
         while (bytes < ConfigDelivery.MESSAGE_BYTES && !steps.isEmpty()) {
@@ -168,7 +169,7 @@ final class ResolvedChanges {
         return context.encoder().encode(entry, step.kind(), subscriber.withJson(), acceptsGzip);
     }
 
-    private Outcome resolve(Step step, EntryResolver resolver) {
+    private Outcome resolve(Step step, ResolvingReader resolver) {
         EntryVersion target = Objects.requireNonNull(step.target());
         Resolution resolution = context.resolutions().resolve(resolver, step.name(), target);
         if (resolution == null || isKnown(step, resolution)) {
@@ -234,7 +235,7 @@ final class ResolvedChanges {
 
     private void record(Step step, Resolution resolution, AccessTable permissions) {
         String before = used.id(step.name());
-        if (resolution.uses().stream().anyMatch(Resolution.Use::secret)
+        if (resolution.uses().stream().anyMatch(Use::secret)
                 || used.hasInheritedOther(step.name(), resolution.id())) {
             subscriber.markHoldsSecret();
         }
@@ -255,7 +256,7 @@ final class ResolvedChanges {
 
     private void reject(Step step, Resolution failed, String before) {
         Map<EntryName, Long> tried =
-                failed.uses().stream().collect(Collectors.toMap(Resolution.Use::name, Resolution.Use::version));
+                failed.uses().stream().collect(Collectors.toMap(Use::name, Use::version));
         Map<EntryName, Long> changed =
                 UsedEntries.with(tried, step.name(), failed.entry().getVersion());
         changed.entrySet()

@@ -1,5 +1,8 @@
 package dev.store.server.configuration.delivery;
 
+import dev.store.server.configuration.content.reference.EntryResolver.Use;
+import dev.store.server.configuration.content.reference.Content;
+import java.util.function.Supplier;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryVersion;
@@ -20,15 +23,18 @@ public final class SharedResolutions {
 
     private record Key(EntryName name, ConfigEntry entry) {}
 
+    private record Target(Use use, long revision) {}
+
     /** @param literal whether resolving leaves the content as it is, which an escape does not */
     private record Scan(boolean literal, boolean mayRefer) {}
 
     private final SharedMessages<ConfigEntry, Scan> scans = new SharedMessages<>();
     private final SharedMessages<Key, ArrayDeque<Resolution>> results = new SharedMessages<>();
-    private final OpenedEntries opened = new OpenedEntries();
+    private final SharedMessages<Target, Content> targets = new SharedMessages<>();
 
-    OpenedEntries opened() {
-        return opened;
+    /** The target of a placeholder, decrypted and parsed once for all entries that use it. It checks no permissions. */
+    Content target(Use use, long revision, Supplier<Content> open) {
+        return targets.get(new Target(use, revision), open);
     }
 
     /** Whether a version can be sent to a resolving subscriber as the view holds it. */
@@ -54,7 +60,7 @@ public final class SharedResolutions {
 
     /** Resolves a version that the subscriber may read; null if it is no longer retained. */
     @Nullable
-    Resolution resolve(EntryResolver resolver, EntryName name, EntryVersion version) {
+    Resolution resolve(ResolvingReader resolver, EntryName name, EntryVersion version) {
         ArrayDeque<Resolution> variants = results.get(new Key(name, version.entry()), () -> new ArrayDeque<>(1));
         synchronized (variants) {
             for (Resolution variant : variants) {

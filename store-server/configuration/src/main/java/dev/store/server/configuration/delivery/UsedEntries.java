@@ -1,5 +1,6 @@
 package dev.store.server.configuration.delivery;
 
+import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Limits;
 import dev.store.api.v1.ConfigAck;
@@ -135,7 +136,7 @@ final class UsedEntries {
         state.settled = !resolution.denied();
         state.unresolved = note(resolution);
         state.tried = resolution.uses().stream()
-                .collect(Collectors.toUnmodifiableMap(Resolution.Use::name, Resolution.Use::version));
+                .collect(Collectors.toUnmodifiableMap(Use::name, Use::version));
         if (resolution.error() == null) {
             state.sent = state.tried;
             state.goodId = state.id;

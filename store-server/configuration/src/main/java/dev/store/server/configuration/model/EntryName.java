@@ -16,10 +16,6 @@ import java.util.List;
  * @param name the name within the group
  */
 public record EntryName(String namespace, String group, String name) implements Comparable<EntryName> {
-    private static final Comparator<EntryName> ORDER = Comparator.comparing(EntryName::namespace)
-            .thenComparing(EntryName::group)
-            .thenComparing(EntryName::name);
-
     public static EntryName of(String namespace, ByteString recordKey) {
         List<String> parts = RecordKey.parts(recordKey, 2);
         return new EntryName(namespace, parts.get(0), parts.get(1));
@@ -54,7 +50,9 @@ public record EntryName(String namespace, String group, String name) implements 
 
     @Override
     public int compareTo(EntryName other) {
-        return ORDER.compare(this, other);
+        int order = namespace.compareTo(other.namespace);
+        order = order != 0 ? order : group.compareTo(other.group);
+        return order != 0 ? order : name.compareTo(other.name);
     }
 
     /** For messages: {@code group/name}. */

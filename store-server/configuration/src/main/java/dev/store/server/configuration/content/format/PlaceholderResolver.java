@@ -1,5 +1,6 @@
 package dev.store.server.configuration.content.format;
 
+import java.util.Objects;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -31,53 +32,36 @@ import tools.jackson.databind.node.ObjectNode;
  * escaped for the format of the content; see {@link Quoting}.
  */
 public final class PlaceholderResolver {
-    /** The limit on the content that one instance caches, in bytes. */
-    private static final long MAX_READ_BYTES = 4L << 20;
-
     /** The names that Docker Compose gives its files, with an optional key of a placeholder. */
     private static final Pattern COMPOSE_FILE = Pattern.compile("[^/]*/(docker-)?compose([.-][^:]*)?\\.ya?ml(:.*)?");
 
     private final String namespace;
     private final Function<EntryName, @Nullable ConfigEntry> entries;
-    private final @Nullable Function<EntryName, @Nullable JsonNode> trees;
-    private final Map<EntryName, Text> read = new HashMap<>();
-    private long readBytes;
+    private final Function<EntryName, @Nullable JsonNode> trees;
     private int count;
     private boolean marksSecrets;
 
     /** Whether the entry that is being resolved is secret. The content of other secret entries is never scanned. */
     private boolean secret;
 
-    /** The content of a referenced entry, and its lazily parsed tree. */
-    private static final class Text {
-        final ConfigEntry entry;
-        final EntryName name;
-
-        @Nullable
-        JsonNode tree;
-
-        boolean parsed;
-
-        Text(EntryName name, ConfigEntry entry) {
-            this.entry = entry;
-            this.name = name;
-        }
+    /** Creates a resolver that parses a target anew for each placeholder. */
+    public PlaceholderResolver(String namespace, Function<EntryName, @Nullable ConfigEntry> entries) {
+        this(namespace, entries, name -> {
+            ConfigEntry entry = Objects.requireNonNull(entries.apply(name));
+            return ContentParser.verbatimTreeIfAny(ConfigTypes.of(entry), entry.getContent());
+        });
     }
 
     /**
-     * Creates a resolver for one read.
+     * Creates a resolver for one content. It caches nothing, and calls the functions for each placeholder.
      *
      * @param entries looks up an entry; returns null if it does not exist
+     * @param trees returns the parsed content of an entry that has been found
      */
-    public PlaceholderResolver(String namespace, Function<EntryName, @Nullable ConfigEntry> entries) {
-        this(namespace, entries, null);
-    }
-
-    /** @param trees returns the parsed content of an entry that has been found, so that many resolvers can share it */
     public PlaceholderResolver(
             String namespace,
             Function<EntryName, @Nullable ConfigEntry> entries,
-            @Nullable Function<EntryName, @Nullable JsonNode> trees) {
+            Function<EntryName, @Nullable JsonNode> trees) {
         this.trees = trees;
         this.namespace = namespace;
         this.entries = entries;
@@ -97,9 +81,27 @@ public final class PlaceholderResolver {
 
     /** Resolves a text as if it were the content of an entry that is not secret. */
     public String resolve(EntryName name, ConfigType type, String content) {
+        return withinBudget(name, chain -> replace(content, type, chain));
+    }
+
+    /**
+     * The values of the placeholders in a text, without parsing the text. Equal lists lead to the same result, in any format but INI and
+     * dotenv.
+     */
+    public List<?> values(EntryName name, String content) {
+        List<Quoting.Value> values = new ArrayList<>();
+        Quoting collecting = (start, end, value) -> {
+            values.add(value);
+            return value.text();
+        };
+        var _ = withinBudget(name, chain -> replace(content, collecting, chain));
+        return values;
+    }
+
+    private static String withinBudget(EntryName name, Function<List<String>, String> replace) {
         List<String> chain = new ArrayList<>();
         chain.add(name.toString());
-        return WorkBudget.attempt(WorkBudget.STEPS, () -> replace(content, type, chain))
+        return WorkBudget.attempt(WorkBudget.STEPS, () -> replace.apply(chain))
                 .orElseThrow(
                         () -> unresolved(
                                 "placeholders of " + name
@@ -210,54 +212,31 @@ public final class PlaceholderResolver {
         }
         int colon = reference.indexOf(':');
         String entry = colon < 0 ? reference : reference.substring(0, colon);
-        Text target = target(reference, entry, chain);
+        int slash = entry.indexOf('/');
+        EntryName name = new EntryName(namespace, entry.substring(0, slash), entry.substring(slash + 1));
+        ConfigEntry target = entries.apply(name);
+        if (target == null) {
+            throw unresolved("placeholder: ${" + reference + "} in " + chain.get(chain.size() - 1)
+                    + " (expected: an existing entry)");
+        }
         // As a whole, an INI or dotenv entry is inserted as text.
-        ConfigType whole = colon < 0 ? target.entry.getType() : null;
-        JsonNode node = colon < 0 ? null : valueOf(target, reference, reference.substring(colon + 1), chain);
-        String raw = node == null ? target.entry.getContent().toStringUtf8() : text(node);
+        ConfigType whole = colon < 0 ? target.getType() : null;
+        JsonNode node = colon < 0 ? null : valueOf(name, reference, reference.substring(colon + 1), chain);
+        String raw = node == null ? target.getContent().toStringUtf8() : text(node);
         ConfigType type = whole != null
-                ? ConfigTypes.of(target.entry)
+                ? ConfigTypes.of(target)
                 : node != null && node.isContainer() ? ConfigType.CONFIG_TYPE_JSON : ConfigType.CONFIG_TYPE_TEXT;
         WorkBudget.spend(raw.length());
         chain.add(reference);
         // A password is inserted as it is, even if it looks like a placeholder.
-        boolean verbatim = target.entry.getSecret();
+        boolean verbatim = target.getSecret();
         String value = !verbatim ? replace(raw, type, chain) : marksSecrets ? SecretMarks.mark(raw) : raw;
         chain.remove(chain.size() - 1);
         return new Quoting.Value(value, whole, verbatim && (node == null || node.isString()));
     }
 
-    private Text target(String reference, String entry, List<String> chain) {
-        int slash = entry.indexOf('/');
-        EntryName name = new EntryName(namespace, entry.substring(0, slash), entry.substring(slash + 1));
-        Text known = read.get(name);
-        if (known != null) {
-            return known;
-        }
-        ConfigEntry found = entries.apply(name);
-        if (found == null) {
-            throw unresolved("placeholder: ${" + reference + "} in " + chain.get(chain.size() - 1)
-                    + " (expected: an existing entry)");
-        }
-        readBytes += found.getContent().size();
-        if (readBytes > MAX_READ_BYTES) {
-            // Evict everything and reread on demand: a thousand large contents and their trees would not fit in memory.
-            read.clear();
-            readBytes = found.getContent().size();
-        }
-        Text text = new Text(name, found);
-        read.put(name, text);
-        return text;
-    }
-
-    private JsonNode valueOf(Text target, String reference, String key, List<String> chain) {
-        if (!target.parsed) {
-            target.tree = trees != null
-                    ? trees.apply(target.name)
-                    : ContentParser.verbatimTreeIfAny(ConfigTypes.of(target.entry), target.entry.getContent());
-            target.parsed = true;
-        }
-        JsonNode tree = target.tree;
+    private JsonNode valueOf(EntryName target, String reference, String key, List<String> chain) {
+        JsonNode tree = trees.apply(target);
         JsonNode value = tree == null ? null : TreePath.find(tree, key);
         if (value == null) {
             throw unresolved("placeholder: ${" + reference + "} in " + chain.get(chain.size() - 1)

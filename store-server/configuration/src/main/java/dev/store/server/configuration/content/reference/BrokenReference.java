@@ -1,5 +1,6 @@
 package dev.store.server.configuration.content.reference;
 
+import java.util.Comparator;
 import dev.store.server.configuration.model.EntryName;
 
 /**
@@ -10,4 +11,6 @@ import dev.store.server.configuration.model.EntryName;
  * @param certain false if it may not be meant as a reference, like the shell's ${PATH/old}: a placeholder without a key whose upper-case group
  *     exists nowhere, or a relative import outside the group of Spring's entries
  */
-public record BrokenReference(EntryName entry, String message, boolean certain) {}
+public record BrokenReference(EntryName entry, String message, boolean certain) {
+    static final Comparator<BrokenReference> BY_CERTAINTY = Comparator.comparing(BrokenReference::certain);
+}

@@ -18,13 +18,14 @@ import tools.jackson.databind.node.IntNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/** One version of an entry in plain text, with what has been parsed of it so far. Not thread-safe. */
-final class Content {
+/** One version of an entry in plain text, with what has been parsed of it so far. Only {@link #entry} and {@link #tree} are thread-safe. */
+public final class Content {
     /** Replaces each value of a hidden secret. It fits at any position, and can be recognized in a result. */
     static final String BLANK = "907090709";
 
     private final EntryName name;
     private final ConfigEntry entry;
+    private @Nullable String text;
     private @Nullable List<Reference> references;
     private @Nullable JsonNode tree;
     private boolean parsed;
@@ -33,7 +34,7 @@ final class Content {
     private @Nullable List<Map<String, Property>> springDocuments;
     private boolean parsedForSpring;
 
-    Content(EntryName name, ConfigEntry entry) {
+    public Content(EntryName name, ConfigEntry entry) {
         this.name = name;
         this.entry = entry;
     }
@@ -44,6 +45,13 @@ final class Content {
 
     ConfigEntry entry() {
         return entry;
+    }
+
+    String text() {
+        if (text == null) {
+            text = entry.getContent().toStringUtf8();
+        }
+        return text;
     }
 
     List<Reference> references() {
@@ -60,15 +68,16 @@ final class Content {
     /** Whether the resolved content can have imports that {@link #references} lacks. */
     boolean mayGainImports() {
         if (mayGainImports == null) {
-            mayGainImports = ReferenceIndex.mayRefer(entry.getContent()) && SpringImports.mayGainImports(this);
+            mayGainImports = ReferenceIndex.mayRefer(entry.getContent())
+ && ImportFilter.mayGainImports(ConfigTypes.of(entry), text()) && SpringImports.mayGainImports(this);
         }
         return mayGainImports;
     }
 
-    @Nullable
-    JsonNode tree() {
+    /** The values as they are written, which must not be changed; null if the format has no keys. */
+    synchronized @Nullable JsonNode tree() {
         if (!parsed) {
-            tree = ContentParser.treeIfAny(ConfigTypes.of(entry), entry.getContent());
+            tree = ContentParser.verbatimTreeIfAny(ConfigTypes.of(entry), entry.getContent());
             parsed = true;
         }
         return tree;
@@ -82,6 +91,16 @@ final class Content {
             parsedForSpring = true;
         }
         return springDocuments;
+    }
+
+    /** Frees everything but the entry and its references. */
+    synchronized void dropParsed() {
+        text = null;
+        tree = null;
+        parsed = false;
+        blanked = null;
+        springDocuments = null;
+        parsedForSpring = false;
     }
 
     /** A copy with the same keys and harmless values. Whether a value fits somewhere would reveal its length and its characters. */

@@ -1,5 +1,6 @@
 package dev.store.server.configuration.content.reference;
 
+import java.util.LinkedHashSet;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.raft.access.PermissionSet;
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReferenceGraph {
     private final StoredContents stored;
     private final Supplier<ReferenceIndex> source;
+    private final ProposedState state;
     private @Nullable ReferenceIndex index;
 
     /** The imports of the entries that this read has resolved. */
@@ -39,6 +41,7 @@ public final class ReferenceGraph {
     ReferenceGraph(StoredContents stored, Supplier<ReferenceIndex> source) {
         this.stored = stored;
         this.source = source;
+        this.state = new ProposedState(stored, ProposedState.Viewer.ALL, _ -> null);
     }
 
     StoredContents stored() {
@@ -88,19 +91,26 @@ public final class ReferenceGraph {
                 .toList();
     }
 
+    /** False if an entry is known to have only placeholders, none of which can bring in an import. */
+    boolean mayImport(EntryName name) {
+        return ifDecrypted(() -> indexed(name))
+                .map(all -> all.stream().anyMatch(reference -> reference.kind() != Reference.Kind.PLACEHOLDER))
+                .orElse(true);
+    }
+
     private static Reference marker(String namespace) {
         return new Reference(new EntryName(namespace, Reference.ANY, Reference.ANY), Reference.Kind.RESOLVED_IMPORTS);
     }
 
     private List<Reference> resolveImports(EntryName name) {
-        return stored.withoutGuard(() -> versions(name)
-                .flatMap(content -> Stream.of(false, true)
-                        .filter(canaries -> !canaries || stored.sawCanary())
-                        .flatMap(
-                                canaries -> Resolution.resolvedImports(
-                                        content, stored, PermissionSet.ALL, other -> null, canaries, false)
-                                        .stream()))
-                .toList());
+        Set<Reference> imports = new LinkedHashSet<>();
+        versions(name).forEach(content -> {
+            imports.addAll(state.resolvedImports(content));
+            if (stored.sawCanary()) {
+                imports.addAll(state.withCanaries().resolvedImports(content));
+            }
+        });
+        return List.copyOf(imports);
     }
 
     private Stream<Content> versions(EntryName name) {
@@ -117,12 +127,12 @@ public final class ReferenceGraph {
         if (current && known != null) {
             return known;
         }
-        List<Reference> found = stored.withoutGuard(() -> versions(name)
+        List<Reference> found = versions(name)
                 .flatMap(content -> Stream.concat(
                         content.references().stream(),
                         content.mayGainImports() ? Stream.of(marker(name.namespace())) : Stream.empty()))
                 .distinct()
-                .toList());
+                .toList();
         if (current) {
             index().scanned(name, node.revision(), found);
         }

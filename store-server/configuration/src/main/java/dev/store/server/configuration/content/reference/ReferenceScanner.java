@@ -33,14 +33,16 @@ final class ReferenceScanner {
             return List.of();
         }
         ReferenceScanner scanner = new ReferenceScanner(content.name());
-        String text = content.entry().getContent().toStringUtf8();
+        String text = content.text();
         scanner.addPlaceholders(text);
         JsonNode tree = text.indexOf('\\') < 0 ? null : content.tree();
         if (tree != null) {
             // A placeholder with a key gets the parsed value, in which escapes can have become another placeholder.
             scanner.addPlaceholders(tree, Collections.newSetFromMap(new IdentityHashMap<>()));
         }
-        scanner.found.addAll(SpringImports.written(content));
+        if (ImportFilter.mayNameImport(text)) {
+            scanner.found.addAll(SpringImports.written(content));
+        }
         return List.copyOf(scanner.found);
     }
 
@@ -48,14 +50,16 @@ final class ReferenceScanner {
     static Map<String, EntryName> placeholders(String namespace, String text) {
         Map<String, EntryName> placeholders = new LinkedHashMap<>();
         Matcher start = PLACEHOLDER.matcher(text);
-        int from = 0;
-        while (start.find(from)) {
-            from = text.indexOf('}', start.end()) + 1;
-            if (from == 0) {
+        // Searching for one character is many times faster than trying the pattern at each position.
+        int from = text.indexOf('$');
+        while (from >= 0 && start.find(from)) {
+            int end = text.indexOf('}', start.end()) + 1;
+            if (end == 0) {
                 break;
             }
             placeholders.put(
-                    text.substring(start.start(1) - 2, from), new EntryName(namespace, start.group(1), start.group(2)));
+                    text.substring(start.start(1) - 2, end), new EntryName(namespace, start.group(1), start.group(2)));
+            from = text.indexOf('$', end);
         }
         return placeholders;
     }

@@ -182,8 +182,7 @@ final class SpringImports {
 
     /** The properties that Spring reads; null if it cannot read the content. */
     static @Nullable List<Map<String, Property>> parse(Content content) {
-        String marked = content.entry().getContent().toStringUtf8();
-        String text = FileText.withoutMark(marked);
+        String text = FileText.withoutMark(content.text());
         BiConsumer<String, Property> none = (property, value) -> {};
         try {
             return switch (ConfigTypes.of(content.entry())) {

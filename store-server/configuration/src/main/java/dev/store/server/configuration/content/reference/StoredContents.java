@@ -1,5 +1,7 @@
 package dev.store.server.configuration.content.reference;
 
+import java.util.Set;
+import java.util.TreeSet;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RecordKind;
@@ -18,7 +20,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Reads and decrypts the versions in use from one keyspace view, caches them, and remembers what it has read. Not thread-safe. */
+/** Reads and decrypts the versions in use from one keyspace view, caches them, and guards a write against changes. Not thread-safe. */
 final class StoredContents {
     /** The limit on cached content. Parsed trees need many times as much. */
     private static final long MAX_CACHED_BYTES = 4L << 20;
@@ -37,8 +39,13 @@ final class StoredContents {
     private final Secrets secrets;
     private final Map<EntryName, Head> heads = new HashMap<>();
     private final Map<Record, Content> contents = new HashMap<>();
+    private final Map<EntryName, Boolean> knownGroups = new HashMap<>();
+    private final Set<EntryName> dependencies = new TreeSet<>();
+
+    /** The caller holds the proposed entries anyway, so their references outlast the cache. */
+    private final Map<ProposedVersion, Content> drafts = new HashMap<>();
+
     private long cachedBytes;
-    private boolean guarding = true;
     private boolean sawCanary;
 
     StoredContents(KeyspaceView view, Secrets secrets) {
@@ -78,7 +85,7 @@ final class StoredContents {
     Content proposed(EntryName name, ConfigEntry entry) {
         ProposedVersion key = new ProposedVersion(name, entry);
         Content known = contents.get(key);
-        return known != null ? known : cache(key, new Content(name, entry));
+        return known != null ? known : cache(key, drafts.computeIfAbsent(key, _ -> new Content(name, entry)));
     }
 
     /** Whether a group has an entry with a newest version. */
@@ -98,28 +105,20 @@ final class StoredContents {
         return found.stream().findFirst();
     }
 
-    /** Runs reads that only fill the index, and that {@link #guard} therefore leaves out. */
-    <T> T withoutGuard(Supplier<T> reads) {
-        guarding = false;
-        try {
-            return reads.get();
-        } finally {
-            guarding = true;
-        }
-    }
-
     /** Whether a group has any entry, even a deleted one. */
     boolean isKnown(EntryName group) {
-        boolean[] found = {false};
-        reader.entries(group.namespace(), group.group(), null, true, head -> {
-            found[0] = true;
-            return false;
+        return knownGroups.computeIfAbsent(group, _ -> {
+            boolean[] found = {false};
+            reader.entries(group.namespace(), group.group(), null, true, head -> {
+                found[0] = true;
+                return false;
+            });
+            return found[0];
         });
-        return found[0];
     }
 
     private Head head(EntryName name) {
-        Head head = guarding ? heads.computeIfAbsent(name, this::readHead) : readHead(name);
+        Head head = heads.computeIfAbsent(name, this::readHead);
         sawCanary |= head.canary != 0;
         return head;
     }
@@ -150,6 +149,7 @@ final class StoredContents {
         long bytes = content.entry().getSerializedSize();
         cachedBytes += bytes;
         if (cachedBytes > MAX_CACHED_BYTES) {
+            contents.values().forEach(Content::dropParsed);
             contents.clear();
             cachedBytes = bytes;
         }
@@ -157,10 +157,15 @@ final class StoredContents {
         return content;
     }
 
-    /** Makes a command conditional on the entries that have been read. */
+    /** Adds an entry, which may be missing, to those that {@link #guard} covers. */
+    void dependOn(EntryName name) {
+        dependencies.add(name);
+    }
+
+    /** Makes a command conditional on the dependencies being unchanged. */
     void guard(RecordCommand command) {
         Map<EntryName, List<EntryName>> groups =
-                heads.keySet().stream().sorted().collect(Collectors.groupingBy(EntryName::wholeGroup));
+                dependencies.stream().collect(Collectors.groupingBy(EntryName::wholeGroup));
         groups.forEach((group, names) -> {
             if (names.size() > CONDITIONS_PER_GROUP) {
                 // The head record of a deleted entry moves to the archive.

@@ -7,7 +7,8 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.configuration.content.format.PlaceholderResolver;
 import dev.store.server.configuration.model.EntryName;
-import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
@@ -35,14 +36,14 @@ class ReferenceScannerTest {
         int withReferences = 0;
         for (int round = 0; round < 20_000; round++) {
             String text = random.ints(8, 0, parts.size()).mapToObj(parts::get).collect(Collectors.joining());
-            List<String> read = new ArrayList<>();
+            Set<String> read = new LinkedHashSet<>();
             var _ = new PlaceholderResolver("n", name -> {
                         read.add("PLACEHOLDER " + name);
                         return ConfigEntry.getDefaultInstance();
                     })
                     .resolve(NAME, ConfigType.CONFIG_TYPE_TEXT, text);
 
-            assertThat(scan(ConfigType.CONFIG_TYPE_TEXT, text)).as(text).isEqualTo(read);
+            assertThat(scan(ConfigType.CONFIG_TYPE_TEXT, text)).as(text).containsExactlyElementsOf(read);
             withReferences += read.isEmpty() ? 0 : 1;
         }
         assertThat(withReferences).isGreaterThan(100);

@@ -1,5 +1,7 @@
 package dev.store.server.configuration.delivery;
 
+import dev.store.server.configuration.content.reference.EntryResolver;
+import dev.store.server.configuration.content.reference.Content;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -10,7 +12,7 @@ import dev.store.raft.access.RequiredPermission;
 import dev.store.server.configuration.content.format.PlaceholderResolver;
 import dev.store.server.configuration.content.secret.SecretErrors;
 import dev.store.server.configuration.content.secret.Secrets;
-import dev.store.server.configuration.delivery.Resolution.Use;
+import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.ConfigPermissions;
@@ -27,36 +29,34 @@ import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Resolves placeholders for one reader at one revision, for reads and subscriptions alike. It uses the reader's canary
+ * Resolves placeholders for one read or subscriber at one revision, and audits the secrets that it shows. It uses the reader's canary
  * versions and permissions, which may be narrower than the author's. It reads from the disk. Not thread-safe.
  */
-public final class EntryResolver {
+public final class ResolvingReader implements EntryResolver.Reader {
     private final ConfigKeyspaceReader stored;
     private final Secrets secrets;
-    private final OpenedEntries opened;
+    private final SharedResolutions shared;
     private final CanaryCandidate instance;
     private final Consumer<RequiredPermission> require;
     private final ObjLongConsumer<EntryName> audit;
 
-    /** The lookups that have passed their permission checks. */
-    private final Map<EntryName, Use> found = new HashMap<>();
-
+    private final EntryResolver resolver = new EntryResolver(this);
     private final Set<EntryName> audited = new HashSet<>();
 
     /**
      * @param require throws if the reader lacks a permission
      * @param audit records that the reader has seen a secret version
      */
-    public EntryResolver(
+    public ResolvingReader(
             ConfigKeyspaceReader stored,
             Secrets secrets,
-            OpenedEntries opened,
+            SharedResolutions shared,
             CanaryCandidate instance,
             Consumer<RequiredPermission> require,
             ObjLongConsumer<EntryName> audit) {
         this.stored = stored;
         this.secrets = secrets;
-        this.opened = opened;
+        this.shared = shared;
         this.instance = instance;
         this.require = require;
         this.audit = audit;
@@ -80,17 +80,9 @@ public final class EntryResolver {
 
     private Resolution resolve(EntryName name, ConfigEntry version, Function<PlaceholderResolver, String> replace) {
         Set<Use> uses = new LinkedHashSet<>();
-        PlaceholderResolver placeholders = new PlaceholderResolver(
-                name.namespace(),
-                other -> {
-                    Use use = lookUp(other);
-                    uses.add(use);
-                    return use.version() == 0 ? null : opened.open(secrets, stored, other, use.version());
-                },
-                other -> opened.tree(secrets, stored, other, lookUp(other).version()));
         ByteString content;
         try {
-            content = ByteString.copyFromUtf8(replace.apply(placeholders));
+            content = ByteString.copyFromUtf8(replace.apply(resolver.placeholders(name.namespace(), uses::add)));
         } catch (StoreException e) {
             if (e.code() != ErrorCode.PLACEHOLDER_UNRESOLVED && e.code() != ErrorCode.PERMISSION_DENIED) {
                 throw e;
@@ -120,7 +112,7 @@ public final class EntryResolver {
     /** Whether this reader would get the same result as another one did: it may read, and gets, the same versions. */
     boolean wouldGet(Resolution other) {
         try {
-            return other.uses().stream().allMatch(use -> use.equals(lookUp(use.name())));
+            return other.uses().stream().allMatch(use -> use.equals(resolver.lookUp(use.name())));
         } catch (StoreException e) {
             if (e.code() != ErrorCode.PERMISSION_DENIED) {
                 throw e;
@@ -148,23 +140,29 @@ public final class EntryResolver {
                 .orElse(null);
     }
 
-    private Use lookUp(EntryName name) {
-        return found.computeIfAbsent(name, this::find);
+    @Override
+    public void require(RequiredPermission permission) {
+        require.accept(permission);
     }
 
-    private Use find(EntryName name) {
-        // Check before the lookup, so that the error does not reveal whether the entry exists.
-        require.accept(ConfigPermissions.readPermission(name));
+    @Override
+    public Content open(Use use) {
+        return shared.target(
+                use,
+                stored.revision(),
+                () -> new Content(
+                        use.name(), secrets.open(stored, use.name(), stored.version(use.name(), use.version()))));
+    }
+
+    @Override
+    public Use find(EntryName name) {
         long number = stored.find(name)
                 .map(record -> stored.versionFor(name, record, instance))
                 .orElse(0L);
         if (number == 0) {
-            return new Use(name, 0, false, false);
+            return Use.missing(name);
         }
         ConfigEntry version = stored.version(name, number);
-        if (version.getSecret()) {
-            require.accept(Secrets.permission(name));
-        }
         return new Use(name, number, version.getSecret(), version.getGray());
     }
 }
