@@ -29,6 +29,7 @@ import picocli.CommandLine.Command;
             MigrateCommand.class,
             InterfacesCommand.class,
             RotationCommand.class,
+            ApplyCommand.class,
             RegionsCommand.class
         })
 public final class Bench {

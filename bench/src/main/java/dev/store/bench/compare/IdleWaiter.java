@@ -8,19 +8,19 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** Waits, for a limited time, until the machine is idle. */
-final class IdleWaiter {
+public final class IdleWaiter {
     private static final double BUSY_SHARE = 0.2;
     private static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(1);
     private static final int MAX_SAMPLES = 20;
 
     private final PrintStream progress;
 
-    IdleWaiter(PrintStream progress) {
+    public IdleWaiter(PrintStream progress) {
         this.progress = progress;
     }
 
     /** Flushes the dirty pages of earlier runs to disk, and waits until the CPUs are mostly idle. */
-    void await() {
+    public void await() {
         // Without the sync program, the kernel still flushes the pages after a while.
         Shell.succeeds("sync");
         double busy = 1;
