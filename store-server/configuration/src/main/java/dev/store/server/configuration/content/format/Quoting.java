@@ -31,7 +31,7 @@ interface Quoting {
     static Quoting of(ConfigType type, String content) {
         return switch (type) {
             case CONFIG_TYPE_JSON -> json(content);
-            case CONFIG_TYPE_YAML -> YamlQuoting.of(content);
+            case CONFIG_TYPE_YAML -> new YamlQuoting(content);
             case CONFIG_TYPE_TOML -> new TomlQuoting(content);
             case CONFIG_TYPE_PROPERTIES -> new PropertiesQuoting(content);
             case CONFIG_TYPE_XML -> new XmlQuoting(content);
