@@ -3,7 +3,6 @@ package dev.store.server.configuration.release.plan;
 import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.plan.PlanComparison;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.ConfigApplyRequest;

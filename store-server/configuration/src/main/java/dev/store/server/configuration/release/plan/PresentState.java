@@ -1,6 +1,5 @@
 package dev.store.server.configuration.release.plan;
 
-import dev.store.api.plan.PlanComparison;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.ConfigEntry;
