@@ -35,7 +35,7 @@ type ConfigType int32
 const (
 	// Plain text. Only the UTF-8 encoding is checked.
 	ConfigType_CONFIG_TYPE_TEXT ConfigType = 0
-	// JSON (RFC 8259), without duplicate names in an object.
+	// JSON (RFC 8259), without duplicate names in an object. Comments (// and /* */) and trailing commas are allowed.
 	ConfigType_CONFIG_TYPE_JSON ConfigType = 1
 	// YAML 1.2, one or more documents, without duplicate keys in a mapping.
 	ConfigType_CONFIG_TYPE_YAML ConfigType = 2
@@ -158,6 +158,58 @@ func (ConfigCause) EnumDescriptor() ([]byte, []int) {
 	return file_store_v1_config_proto_rawDescGZIP(), []int{1}
 }
 
+// The health that the service registry has for a subscriber whose id is SERVICE/NODE/ID.
+type ConfigHealth int32
+
+const (
+	// No such instance is registered, or the subscriber may neither read nor write that service.
+	ConfigHealth_CONFIG_HEALTH_UNSPECIFIED ConfigHealth = 0
+	// Passing or warning.
+	ConfigHealth_CONFIG_HEALTH_HEALTHY  ConfigHealth = 1
+	ConfigHealth_CONFIG_HEALTH_CRITICAL ConfigHealth = 2
+)
+
+// Enum value maps for ConfigHealth.
+var (
+	ConfigHealth_name = map[int32]string{
+		0: "CONFIG_HEALTH_UNSPECIFIED",
+		1: "CONFIG_HEALTH_HEALTHY",
+		2: "CONFIG_HEALTH_CRITICAL",
+	}
+	ConfigHealth_value = map[string]int32{
+		"CONFIG_HEALTH_UNSPECIFIED": 0,
+		"CONFIG_HEALTH_HEALTHY":     1,
+		"CONFIG_HEALTH_CRITICAL":    2,
+	}
+)
+
+func (x ConfigHealth) Enum() *ConfigHealth {
+	p := new(ConfigHealth)
+	*p = x
+	return p
+}
+
+func (x ConfigHealth) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (ConfigHealth) Descriptor() protoreflect.EnumDescriptor {
+	return file_store_v1_config_proto_enumTypes[2].Descriptor()
+}
+
+func (ConfigHealth) Type() protoreflect.EnumType {
+	return &file_store_v1_config_proto_enumTypes[2]
+}
+
+func (x ConfigHealth) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use ConfigHealth.Descriptor instead.
+func (ConfigHealth) EnumDescriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{2}
+}
+
 type ConfigChangeKind int32
 
 const (
@@ -202,11 +254,11 @@ func (x ConfigChangeKind) String() string {
 }
 
 func (ConfigChangeKind) Descriptor() protoreflect.EnumDescriptor {
-	return file_store_v1_config_proto_enumTypes[2].Descriptor()
+	return file_store_v1_config_proto_enumTypes[3].Descriptor()
 }
 
 func (ConfigChangeKind) Type() protoreflect.EnumType {
-	return &file_store_v1_config_proto_enumTypes[2]
+	return &file_store_v1_config_proto_enumTypes[3]
 }
 
 func (x ConfigChangeKind) Number() protoreflect.EnumNumber {
@@ -215,7 +267,7 @@ func (x ConfigChangeKind) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use ConfigChangeKind.Descriptor instead.
 func (ConfigChangeKind) EnumDescriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{2}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{3}
 }
 
 // What a step does.
@@ -256,11 +308,11 @@ func (x ConfigCanaryStep_Action) String() string {
 }
 
 func (ConfigCanaryStep_Action) Descriptor() protoreflect.EnumDescriptor {
-	return file_store_v1_config_proto_enumTypes[3].Descriptor()
+	return file_store_v1_config_proto_enumTypes[4].Descriptor()
 }
 
 func (ConfigCanaryStep_Action) Type() protoreflect.EnumType {
-	return &file_store_v1_config_proto_enumTypes[3]
+	return &file_store_v1_config_proto_enumTypes[4]
 }
 
 func (x ConfigCanaryStep_Action) Number() protoreflect.EnumNumber {
@@ -309,11 +361,11 @@ func (x ConfigPlanRequest_Mode) String() string {
 }
 
 func (ConfigPlanRequest_Mode) Descriptor() protoreflect.EnumDescriptor {
-	return file_store_v1_config_proto_enumTypes[4].Descriptor()
+	return file_store_v1_config_proto_enumTypes[5].Descriptor()
 }
 
 func (ConfigPlanRequest_Mode) Type() protoreflect.EnumType {
-	return &file_store_v1_config_proto_enumTypes[4]
+	return &file_store_v1_config_proto_enumTypes[5]
 }
 
 func (x ConfigPlanRequest_Mode) Number() protoreflect.EnumNumber {
@@ -371,11 +423,11 @@ func (x ConfigPlanItem_Action) String() string {
 }
 
 func (ConfigPlanItem_Action) Descriptor() protoreflect.EnumDescriptor {
-	return file_store_v1_config_proto_enumTypes[5].Descriptor()
+	return file_store_v1_config_proto_enumTypes[6].Descriptor()
 }
 
 func (ConfigPlanItem_Action) Type() protoreflect.EnumType {
-	return &file_store_v1_config_proto_enumTypes[5]
+	return &file_store_v1_config_proto_enumTypes[6]
 }
 
 func (x ConfigPlanItem_Action) Number() protoreflect.EnumNumber {
@@ -385,6 +437,73 @@ func (x ConfigPlanItem_Action) Number() protoreflect.EnumNumber {
 // Deprecated: Use ConfigPlanItem_Action.Descriptor instead.
 func (ConfigPlanItem_Action) EnumDescriptor() ([]byte, []int) {
 	return file_store_v1_config_proto_rawDescGZIP(), []int{34, 0}
+}
+
+// The phases of a release. It ends as RELEASED or ABORTED.
+type ConfigRelease_State int32
+
+const (
+	// Not set.
+	ConfigRelease_STATE_UNSPECIFIED ConfigRelease_State = 0
+	// Some of its steps have not been applied yet.
+	ConfigRelease_STATE_PREPARING ConfigRelease_State = 1
+	// The instances of the current stage get its versions, as canary versions.
+	ConfigRelease_STATE_RUNNING ConfigRelease_State = 2
+	// Every stage has passed, and its versions are becoming the newest ones.
+	ConfigRelease_STATE_PROMOTING ConfigRelease_State = 3
+	ConfigRelease_STATE_RELEASED  ConfigRelease_State = 4
+	// All subscribers get the old versions again, and its canary releases are being removed.
+	ConfigRelease_STATE_ABORTING ConfigRelease_State = 5
+	ConfigRelease_STATE_ABORTED  ConfigRelease_State = 6
+)
+
+// Enum value maps for ConfigRelease_State.
+var (
+	ConfigRelease_State_name = map[int32]string{
+		0: "STATE_UNSPECIFIED",
+		1: "STATE_PREPARING",
+		2: "STATE_RUNNING",
+		3: "STATE_PROMOTING",
+		4: "STATE_RELEASED",
+		5: "STATE_ABORTING",
+		6: "STATE_ABORTED",
+	}
+	ConfigRelease_State_value = map[string]int32{
+		"STATE_UNSPECIFIED": 0,
+		"STATE_PREPARING":   1,
+		"STATE_RUNNING":     2,
+		"STATE_PROMOTING":   3,
+		"STATE_RELEASED":    4,
+		"STATE_ABORTING":    5,
+		"STATE_ABORTED":     6,
+	}
+)
+
+func (x ConfigRelease_State) Enum() *ConfigRelease_State {
+	p := new(ConfigRelease_State)
+	*p = x
+	return p
+}
+
+func (x ConfigRelease_State) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (ConfigRelease_State) Descriptor() protoreflect.EnumDescriptor {
+	return file_store_v1_config_proto_enumTypes[7].Descriptor()
+}
+
+func (ConfigRelease_State) Type() protoreflect.EnumType {
+	return &file_store_v1_config_proto_enumTypes[7]
+}
+
+func (x ConfigRelease_State) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use ConfigRelease_State.Descriptor instead.
+func (ConfigRelease_State) EnumDescriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{43, 0}
 }
 
 // Name of an entry.
@@ -479,7 +598,7 @@ type ConfigEntry struct {
 	Gray bool `protobuf:"varint,17,opt,name=gray,proto3" json:"gray,omitempty"`
 	// True if this version is a deletion. The cause is then DELETE, and there is no content.
 	Deleted bool `protobuf:"varint,18,opt,name=deleted,proto3" json:"deleted,omitempty"`
-	// The content as JSON, if requested and if the type is structured: JSON, single-document YAML, TOML, INI, or
+	// The content as strict JSON, if requested and if the type is structured: JSON, single-document YAML, TOML, INI, or
 	// properties and dotenv (as one flat object). Otherwise empty.
 	Json []byte `protobuf:"bytes,19,opt,name=json,proto3" json:"json,omitempty"`
 	// The API that the publish request came through; empty means "store.v1".
@@ -508,7 +627,11 @@ type ConfigEntry struct {
 	// The name that an identity provider gave the principal, such as a person's full name; otherwise empty. It is not unique.
 	PrincipalName string `protobuf:"bytes,50,opt,name=principal_name,json=principalName,proto3" json:"principal_name,omitempty"`
 	// Set if the version is a copy from another region. Its author, comment and review are then those of the original.
-	Origin        *ConfigOrigin `protobuf:"bytes,51,opt,name=origin,proto3" json:"origin,omitempty"`
+	Origin *ConfigOrigin `protobuf:"bytes,51,opt,name=origin,proto3" json:"origin,omitempty"`
+	// The id of the staged release that has created the version; 0 if none.
+	Release int64 `protobuf:"varint,52,opt,name=release,proto3" json:"release,omitempty"`
+	// The stages of that release. A region that copies the version takes it in the same stages.
+	Stages        *ConfigStages `protobuf:"bytes,53,opt,name=stages,proto3" json:"stages,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -760,6 +883,20 @@ func (x *ConfigEntry) GetOrigin() *ConfigOrigin {
 	return nil
 }
 
+func (x *ConfigEntry) GetRelease() int64 {
+	if x != nil {
+		return x.Release
+	}
+	return 0
+}
+
+func (x *ConfigEntry) GetStages() *ConfigStages {
+	if x != nil {
+		return x.Stages
+	}
+	return nil
+}
+
 // The original of a copied version.
 type ConfigOrigin struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -770,6 +907,8 @@ type ConfigOrigin struct {
 	Revision      int64  `protobuf:"varint,3,opt,name=revision,proto3" json:"revision,omitempty"`
 	Principal     string `protobuf:"bytes,4,opt,name=principal,proto3" json:"principal,omitempty"`
 	PublishedAtMs int64  `protobuf:"varint,5,opt,name=published_at_ms,json=publishedAtMs,proto3" json:"published_at_ms,omitempty"`
+	// The id of its staged release there; 0 if none.
+	Release       int64 `protobuf:"varint,6,opt,name=release,proto3" json:"release,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -835,6 +974,13 @@ func (x *ConfigOrigin) GetPrincipal() string {
 func (x *ConfigOrigin) GetPublishedAtMs() int64 {
 	if x != nil {
 		return x.PublishedAtMs
+	}
+	return 0
+}
+
+func (x *ConfigOrigin) GetRelease() int64 {
+	if x != nil {
+		return x.Release
 	}
 	return 0
 }
@@ -2164,7 +2310,9 @@ type ConfigSummary struct {
 	// The newest version, or the canary version if there is no other. It has no content and no labels.
 	Entry *ConfigEntry `protobuf:"bytes,1,opt,name=entry,proto3" json:"entry,omitempty"`
 	// Number of the canary version; 0 if no canary release is active.
-	GrayVersion   int64 `protobuf:"varint,2,opt,name=gray_version,json=grayVersion,proto3" json:"gray_version,omitempty"`
+	GrayVersion int64 `protobuf:"varint,2,opt,name=gray_version,json=grayVersion,proto3" json:"gray_version,omitempty"`
+	// The revision at which a version of the entry was last created, promoted or aborted.
+	Revision      int64 `protobuf:"varint,3,opt,name=revision,proto3" json:"revision,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2209,6 +2357,13 @@ func (x *ConfigSummary) GetEntry() *ConfigEntry {
 func (x *ConfigSummary) GetGrayVersion() int64 {
 	if x != nil {
 		return x.GrayVersion
+	}
+	return 0
+}
+
+func (x *ConfigSummary) GetRevision() int64 {
+	if x != nil {
+		return x.Revision
 	}
 	return 0
 }
@@ -3362,6 +3517,8 @@ type ConfigPlanRequest struct {
 	Override bool `protobuf:"varint,12,opt,name=override,proto3" json:"override,omitempty"`
 	// As in ConfigApplyRequest.
 	AllowUnresolved bool `protobuf:"varint,13,opt,name=allow_unresolved,json=allowUnresolved,proto3" json:"allow_unresolved,omitempty"`
+	// Plans the steps of a staged release: schemas come first, and either all changes need approval or none does.
+	Staged bool `protobuf:"varint,14,opt,name=staged,proto3" json:"staged,omitempty"`
 	// As in ConfigPublishRequest.
 	Allow         []string `protobuf:"bytes,16,rep,name=allow,proto3" json:"allow,omitempty"`
 	unknownFields protoimpl.UnknownFields
@@ -3489,6 +3646,13 @@ func (x *ConfigPlanRequest) GetAllowUnresolved() bool {
 	return false
 }
 
+func (x *ConfigPlanRequest) GetStaged() bool {
+	if x != nil {
+		return x.Staged
+	}
+	return false
+}
+
 func (x *ConfigPlanRequest) GetAllow() []string {
 	if x != nil {
 		return x.Allow
@@ -3517,8 +3681,12 @@ type ConfigPlanResponse struct {
 	Warnings []string `protobuf:"bytes,9,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	// The feature level is below 13, so submit the schemas, drafts and deletions of a step as separate change requests.
 	SeparateRequests bool `protobuf:"varint,10,opt,name=separate_requests,json=separateRequests,proto3" json:"separate_requests,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// Confirms `staged`. A member below feature level 15 ignores that field and `ConfigApplyRequest.release`, and never sets this one.
+	Staged bool `protobuf:"varint,11,opt,name=staged,proto3" json:"staged,omitempty"`
+	// With `staged`: the id of the unfinished release that has this plan; 0 if there is none.
+	Release       int64 `protobuf:"varint,12,opt,name=release,proto3" json:"release,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigPlanResponse) Reset() {
@@ -3619,6 +3787,20 @@ func (x *ConfigPlanResponse) GetSeparateRequests() bool {
 		return x.SeparateRequests
 	}
 	return false
+}
+
+func (x *ConfigPlanResponse) GetStaged() bool {
+	if x != nil {
+		return x.Staged
+	}
+	return false
+}
+
+func (x *ConfigPlanResponse) GetRelease() int64 {
+	if x != nil {
+		return x.Release
+	}
+	return 0
 }
 
 // An entry or a schema that differs, or may differ, between a source and a namespace.
@@ -3826,12 +4008,15 @@ type ConfigApplyRequest struct {
 	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
 	// Optional idempotency key that makes retries safe.
 	Operation *OperationId `protobuf:"bytes,2,opt,name=operation,proto3,oneof" json:"operation,omitempty"`
-	// The three lists have 1 to 256 changes in all. An entry appears at most once, and so does a schema.
-	Drafts    []*ConfigDraft        `protobuf:"bytes,3,rep,name=drafts,proto3" json:"drafts,omitempty"`
-	Deletions []*ConfigDeletion     `protobuf:"bytes,4,rep,name=deletions,proto3" json:"deletions,omitempty"`
-	Schemas   []*ConfigSchemaChange `protobuf:"bytes,5,rep,name=schemas,proto3" json:"schemas,omitempty"`
-	Author    string                `protobuf:"bytes,6,opt,name=author,proto3" json:"author,omitempty"`
-	Comment   string                `protobuf:"bytes,7,opt,name=comment,proto3" json:"comment,omitempty"`
+	// The lists have 1 to 256 changes in all. An entry appears at most once, and so does a schema.
+	Drafts       []*ConfigDraft        `protobuf:"bytes,3,rep,name=drafts,proto3" json:"drafts,omitempty"`
+	Deletions    []*ConfigDeletion     `protobuf:"bytes,4,rep,name=deletions,proto3" json:"deletions,omitempty"`
+	Schemas      []*ConfigSchemaChange `protobuf:"bytes,5,rep,name=schemas,proto3" json:"schemas,omitempty"`
+	Restorations []*ConfigRestoration  `protobuf:"bytes,11,rep,name=restorations,proto3" json:"restorations,omitempty"`
+	// Makes the changes a step of a staged release. No subscriber gets them until all its steps have been applied.
+	Release *ConfigReleaseStep `protobuf:"bytes,12,opt,name=release,proto3,oneof" json:"release,omitempty"`
+	Author  string             `protobuf:"bytes,6,opt,name=author,proto3" json:"author,omitempty"`
+	Comment string             `protobuf:"bytes,7,opt,name=comment,proto3" json:"comment,omitempty"`
 	// The same as "broken-references" in `allow`.
 	Force bool `protobuf:"varint,8,opt,name=force,proto3" json:"force,omitempty"`
 	// Only warns about the broken references of new entries. An import needs this, because an export can hold such entries.
@@ -3910,6 +4095,20 @@ func (x *ConfigApplyRequest) GetSchemas() []*ConfigSchemaChange {
 	return nil
 }
 
+func (x *ConfigApplyRequest) GetRestorations() []*ConfigRestoration {
+	if x != nil {
+		return x.Restorations
+	}
+	return nil
+}
+
+func (x *ConfigApplyRequest) GetRelease() *ConfigReleaseStep {
+	if x != nil {
+		return x.Release
+	}
+	return nil
+}
+
 func (x *ConfigApplyRequest) GetAuthor() string {
 	if x != nil {
 		return x.Author
@@ -3959,6 +4158,68 @@ func (x *ConfigApplyRequest) GetAllow() []string {
 	return nil
 }
 
+// Publishes the content of an old version again, as Rollback does.
+type ConfigRestoration struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Key     *ConfigKey             `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	Version int64                  `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
+	// As in ConfigDraft.
+	ExpectedVersion *int64 `protobuf:"varint,3,opt,name=expected_version,json=expectedVersion,proto3,oneof" json:"expected_version,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *ConfigRestoration) Reset() {
+	*x = ConfigRestoration{}
+	mi := &file_store_v1_config_proto_msgTypes[37]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigRestoration) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigRestoration) ProtoMessage() {}
+
+func (x *ConfigRestoration) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[37]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigRestoration.ProtoReflect.Descriptor instead.
+func (*ConfigRestoration) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{37}
+}
+
+func (x *ConfigRestoration) GetKey() *ConfigKey {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *ConfigRestoration) GetVersion() int64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *ConfigRestoration) GetExpectedVersion() int64 {
+	if x != nil && x.ExpectedVersion != nil {
+		return *x.ExpectedVersion
+	}
+	return 0
+}
+
 // Attaches, replaces or detaches a schema.
 type ConfigSchemaChange struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -3975,7 +4236,7 @@ type ConfigSchemaChange struct {
 
 func (x *ConfigSchemaChange) Reset() {
 	*x = ConfigSchemaChange{}
-	mi := &file_store_v1_config_proto_msgTypes[37]
+	mi := &file_store_v1_config_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3987,7 +4248,7 @@ func (x *ConfigSchemaChange) String() string {
 func (*ConfigSchemaChange) ProtoMessage() {}
 
 func (x *ConfigSchemaChange) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[37]
+	mi := &file_store_v1_config_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4000,7 +4261,7 @@ func (x *ConfigSchemaChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSchemaChange.ProtoReflect.Descriptor instead.
 func (*ConfigSchemaChange) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{37}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *ConfigSchemaChange) GetGroup() string {
@@ -4034,16 +4295,18 @@ func (x *ConfigSchemaChange) GetExpectedRevision() int64 {
 type ConfigApplyResponse struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
-	// The drafts and then the deletions, in the order of the request.
-	Outcomes      []*ConfigOutcome `protobuf:"bytes,2,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
-	Warnings      []string         `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// The drafts, the restorations and then the deletions, in the order of the request.
+	Outcomes []*ConfigOutcome `protobuf:"bytes,2,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
+	Warnings []string         `protobuf:"bytes,3,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// The id of the staged release; 0 if the request has none.
+	Release       int64 `protobuf:"varint,4,opt,name=release,proto3" json:"release,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigApplyResponse) Reset() {
 	*x = ConfigApplyResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[38]
+	mi := &file_store_v1_config_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4055,7 +4318,7 @@ func (x *ConfigApplyResponse) String() string {
 func (*ConfigApplyResponse) ProtoMessage() {}
 
 func (x *ConfigApplyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[38]
+	mi := &file_store_v1_config_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4068,7 +4331,7 @@ func (x *ConfigApplyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigApplyResponse.ProtoReflect.Descriptor instead.
 func (*ConfigApplyResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{38}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *ConfigApplyResponse) GetHeader() *ResponseHeader {
@@ -4092,6 +4355,1036 @@ func (x *ConfigApplyResponse) GetWarnings() []string {
 	return nil
 }
 
+func (x *ConfigApplyResponse) GetRelease() int64 {
+	if x != nil {
+		return x.Release
+	}
+	return 0
+}
+
+// How a staged release reaches its subscribers.
+type ConfigStages struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// At most 20, and the last one has `percent` 100. Without stages, all subscribers get the release at once, unchecked.
+	Stages []*ConfigStage `protobuf:"bytes,1,rep,name=stages,proto3" json:"stages,omitempty"`
+	// How long the instances of each stage must run the release and stay healthy, up to 7 days.
+	SoakMs int64 `protobuf:"varint,2,opt,name=soak_ms,json=soakMs,proto3" json:"soak_ms,omitempty"`
+	// After its soak time, each stage also waits for DecideRelease.
+	Gated         bool `protobuf:"varint,3,opt,name=gated,proto3" json:"gated,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigStages) Reset() {
+	*x = ConfigStages{}
+	mi := &file_store_v1_config_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigStages) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigStages) ProtoMessage() {}
+
+func (x *ConfigStages) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigStages.ProtoReflect.Descriptor instead.
+func (*ConfigStages) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *ConfigStages) GetStages() []*ConfigStage {
+	if x != nil {
+		return x.Stages
+	}
+	return nil
+}
+
+func (x *ConfigStages) GetSoakMs() int64 {
+	if x != nil {
+		return x.SoakMs
+	}
+	return 0
+}
+
+func (x *ConfigStages) GetGated() bool {
+	if x != nil {
+		return x.Gated
+	}
+	return false
+}
+
+// The size of a stage, including the instances of the earlier stages.
+type ConfigStage struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Types that are valid to be assigned to Size:
+	//
+	//	*ConfigStage_Instances
+	//	*ConfigStage_Percent
+	Size          isConfigStage_Size `protobuf_oneof:"size"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigStage) Reset() {
+	*x = ConfigStage{}
+	mi := &file_store_v1_config_proto_msgTypes[41]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigStage) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigStage) ProtoMessage() {}
+
+func (x *ConfigStage) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[41]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigStage.ProtoReflect.Descriptor instead.
+func (*ConfigStage) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{41}
+}
+
+func (x *ConfigStage) GetSize() isConfigStage_Size {
+	if x != nil {
+		return x.Size
+	}
+	return nil
+}
+
+func (x *ConfigStage) GetInstances() int32 {
+	if x != nil {
+		if x, ok := x.Size.(*ConfigStage_Instances); ok {
+			return x.Instances
+		}
+	}
+	return 0
+}
+
+func (x *ConfigStage) GetPercent() int32 {
+	if x != nil {
+		if x, ok := x.Size.(*ConfigStage_Percent); ok {
+			return x.Percent
+		}
+	}
+	return 0
+}
+
+type isConfigStage_Size interface {
+	isConfigStage_Size()
+}
+
+type ConfigStage_Instances struct {
+	// This many subscribers of each changed entry, 1 to 10000.
+	Instances int32 `protobuf:"varint,1,opt,name=instances,proto3,oneof"`
+}
+
+type ConfigStage_Percent struct {
+	// This share of each service's subscribers of each changed entry, rounded up; 1 to 100.
+	Percent int32 `protobuf:"varint,2,opt,name=percent,proto3,oneof"`
+}
+
+func (*ConfigStage_Instances) isConfigStage_Size() {}
+
+func (*ConfigStage_Percent) isConfigStage_Size() {}
+
+// One call of Apply within a staged release.
+type ConfigReleaseStep struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The id that the first step has returned; 0 in the first step.
+	Release int64 `protobuf:"varint,1,opt,name=release,proto3" json:"release,omitempty"`
+	// The index of this step from 0, and the number of steps, 1 to 40. A change request must hold the only step.
+	Step  int32 `protobuf:"varint,2,opt,name=step,proto3" json:"step,omitempty"`
+	Steps int32 `protobuf:"varint,3,opt,name=steps,proto3" json:"steps,omitempty"`
+	// These two fields count only in the first step. With the plan's id, a later Plan finds the release.
+	Stages        *ConfigStages `protobuf:"bytes,4,opt,name=stages,proto3" json:"stages,omitempty"`
+	PlanId        string        `protobuf:"bytes,5,opt,name=plan_id,json=planId,proto3" json:"plan_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigReleaseStep) Reset() {
+	*x = ConfigReleaseStep{}
+	mi := &file_store_v1_config_proto_msgTypes[42]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigReleaseStep) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigReleaseStep) ProtoMessage() {}
+
+func (x *ConfigReleaseStep) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[42]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigReleaseStep.ProtoReflect.Descriptor instead.
+func (*ConfigReleaseStep) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{42}
+}
+
+func (x *ConfigReleaseStep) GetRelease() int64 {
+	if x != nil {
+		return x.Release
+	}
+	return 0
+}
+
+func (x *ConfigReleaseStep) GetStep() int32 {
+	if x != nil {
+		return x.Step
+	}
+	return 0
+}
+
+func (x *ConfigReleaseStep) GetSteps() int32 {
+	if x != nil {
+		return x.Steps
+	}
+	return 0
+}
+
+func (x *ConfigReleaseStep) GetStages() *ConfigStages {
+	if x != nil {
+		return x.Stages
+	}
+	return nil
+}
+
+func (x *ConfigReleaseStep) GetPlanId() string {
+	if x != nil {
+		return x.PlanId
+	}
+	return ""
+}
+
+// Changes of entries and schemas that reach their subscribers together, stage by stage. The leader advances the release.
+type ConfigRelease struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Id     int64                  `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"`
+	State  ConfigRelease_State    `protobuf:"varint,2,opt,name=state,proto3,enum=store.v1.ConfigRelease_State" json:"state,omitempty"`
+	Stages *ConfigStages          `protobuf:"bytes,3,opt,name=stages,proto3" json:"stages,omitempty"`
+	// The current stage, counted from 1; 0 before the first one.
+	Stage int32 `protobuf:"varint,4,opt,name=stage,proto3" json:"stage,omitempty"`
+	// The instances that must pass the stage. Before the last stage, no others get the release.
+	Instances []*ConfigReleaseInstance `protobuf:"bytes,5,rep,name=instances,proto3" json:"instances,omitempty"`
+	// What the release is waiting for, or why it was aborted.
+	Status string `protobuf:"bytes,6,opt,name=status,proto3" json:"status,omitempty"`
+	// The stage has passed the health gate, and waits for DecideRelease.
+	AwaitsGate bool `protobuf:"varint,7,opt,name=awaits_gate,json=awaitsGate,proto3" json:"awaits_gate,omitempty"`
+	// The last stage that has passed the client's gate.
+	GatePassed int32 `protobuf:"varint,8,opt,name=gate_passed,json=gatePassed,proto3" json:"gate_passed,omitempty"`
+	// As in ConfigEntry.
+	Principal string `protobuf:"bytes,9,opt,name=principal,proto3" json:"principal,omitempty"`
+	Author    string `protobuf:"bytes,10,opt,name=author,proto3" json:"author,omitempty"`
+	Comment   string `protobuf:"bytes,11,opt,name=comment,proto3" json:"comment,omitempty"`
+	// By the leader's clock, in ms since 1970.
+	StartedAtMs int64 `protobuf:"varint,12,opt,name=started_at_ms,json=startedAtMs,proto3" json:"started_at_ms,omitempty"`
+	UpdatedAtMs int64 `protobuf:"varint,13,opt,name=updated_at_ms,json=updatedAtMs,proto3" json:"updated_at_ms,omitempty"`
+	// As in ConfigReleaseStep.
+	PlanId string `protobuf:"bytes,14,opt,name=plan_id,json=planId,proto3" json:"plan_id,omitempty"`
+	Steps  int32  `protobuf:"varint,15,opt,name=steps,proto3" json:"steps,omitempty"`
+	// How many steps have been applied, and how many have been promoted or aborted.
+	AppliedSteps int32 `protobuf:"varint,16,opt,name=applied_steps,json=appliedSteps,proto3" json:"applied_steps,omitempty"`
+	EndedSteps   int32 `protobuf:"varint,17,opt,name=ended_steps,json=endedSteps,proto3" json:"ended_steps,omitempty"`
+	// The groups that it changes.
+	Groups []string `protobuf:"bytes,18,rep,name=groups,proto3" json:"groups,omitempty"`
+	// It is promoted even if no instance subscribes to its entries, because its request has allowed the harm "unchecked".
+	AllowsUnchecked bool `protobuf:"varint,19,opt,name=allows_unchecked,json=allowsUnchecked,proto3" json:"allows_unchecked,omitempty"`
+	// Its state in the regions that copy its groups and have been in contact since it started.
+	Regions []*ConfigRegionRelease `protobuf:"bytes,20,rep,name=regions,proto3" json:"regions,omitempty"`
+	// The region that it is copied from; empty if it started here.
+	Home          string `protobuf:"bytes,21,opt,name=home,proto3" json:"home,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigRelease) Reset() {
+	*x = ConfigRelease{}
+	mi := &file_store_v1_config_proto_msgTypes[43]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigRelease) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigRelease) ProtoMessage() {}
+
+func (x *ConfigRelease) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[43]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigRelease.ProtoReflect.Descriptor instead.
+func (*ConfigRelease) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{43}
+}
+
+func (x *ConfigRelease) GetId() int64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *ConfigRelease) GetState() ConfigRelease_State {
+	if x != nil {
+		return x.State
+	}
+	return ConfigRelease_STATE_UNSPECIFIED
+}
+
+func (x *ConfigRelease) GetStages() *ConfigStages {
+	if x != nil {
+		return x.Stages
+	}
+	return nil
+}
+
+func (x *ConfigRelease) GetStage() int32 {
+	if x != nil {
+		return x.Stage
+	}
+	return 0
+}
+
+func (x *ConfigRelease) GetInstances() []*ConfigReleaseInstance {
+	if x != nil {
+		return x.Instances
+	}
+	return nil
+}
+
+func (x *ConfigRelease) GetStatus() string {
+	if x != nil {
+		return x.Status
+	}
+	return ""
+}
+
+func (x *ConfigRelease) GetAwaitsGate() bool {
+	if x != nil {
+		return x.AwaitsGate
+	}
+	return false
+}
+
+func (x *ConfigRelease) GetGatePassed() int32 {
+	if x != nil {
+		return x.GatePassed
+	}
+	return 0
+}
+
+func (x *ConfigRelease) GetPrincipal() string {
+	if x != nil {
+		return x.Principal
+	}
+	return ""
+}
+
+func (x *ConfigRelease) GetAuthor() string {
+	if x != nil {
+		return x.Author
+	}
+	return ""
+}
+
+func (x *ConfigRelease) GetComment() string {
+	if x != nil {
+		return x.Comment
+	}
+	return ""
+}
+
+func (x *ConfigRelease) GetStartedAtMs() int64 {
+	if x != nil {
+		return x.StartedAtMs
+	}
+	return 0
+}
+
+func (x *ConfigRelease) GetUpdatedAtMs() int64 {
+	if x != nil {
+		return x.UpdatedAtMs
+	}
+	return 0
+}
+
+func (x *ConfigRelease) GetPlanId() string {
+	if x != nil {
+		return x.PlanId
+	}
+	return ""
+}
+
+func (x *ConfigRelease) GetSteps() int32 {
+	if x != nil {
+		return x.Steps
+	}
+	return 0
+}
+
+func (x *ConfigRelease) GetAppliedSteps() int32 {
+	if x != nil {
+		return x.AppliedSteps
+	}
+	return 0
+}
+
+func (x *ConfigRelease) GetEndedSteps() int32 {
+	if x != nil {
+		return x.EndedSteps
+	}
+	return 0
+}
+
+func (x *ConfigRelease) GetGroups() []string {
+	if x != nil {
+		return x.Groups
+	}
+	return nil
+}
+
+func (x *ConfigRelease) GetAllowsUnchecked() bool {
+	if x != nil {
+		return x.AllowsUnchecked
+	}
+	return false
+}
+
+func (x *ConfigRelease) GetRegions() []*ConfigRegionRelease {
+	if x != nil {
+		return x.Regions
+	}
+	return nil
+}
+
+func (x *ConfigRelease) GetHome() string {
+	if x != nil {
+		return x.Home
+	}
+	return ""
+}
+
+// An instance of a stage, as it was when the stage began.
+type ConfigReleaseInstance struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Id     string                 `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	Health ConfigHealth           `protobuf:"varint,2,opt,name=health,proto3,enum=store.v1.ConfigHealth" json:"health,omitempty"`
+	// Whether it was running its versions, and was not failing.
+	Ready         bool `protobuf:"varint,3,opt,name=ready,proto3" json:"ready,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigReleaseInstance) Reset() {
+	*x = ConfigReleaseInstance{}
+	mi := &file_store_v1_config_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigReleaseInstance) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigReleaseInstance) ProtoMessage() {}
+
+func (x *ConfigReleaseInstance) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigReleaseInstance.ProtoReflect.Descriptor instead.
+func (*ConfigReleaseInstance) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *ConfigReleaseInstance) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *ConfigReleaseInstance) GetHealth() ConfigHealth {
+	if x != nil {
+		return x.Health
+	}
+	return ConfigHealth_CONFIG_HEALTH_UNSPECIFIED
+}
+
+func (x *ConfigReleaseInstance) GetReady() bool {
+	if x != nil {
+		return x.Ready
+	}
+	return false
+}
+
+// The state of a release in a region that copies it.
+type ConfigRegionRelease struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Region string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
+	// Not set until that region has received the release.
+	State         ConfigRelease_State `protobuf:"varint,2,opt,name=state,proto3,enum=store.v1.ConfigRelease_State" json:"state,omitempty"`
+	Status        string              `protobuf:"bytes,3,opt,name=status,proto3" json:"status,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigRegionRelease) Reset() {
+	*x = ConfigRegionRelease{}
+	mi := &file_store_v1_config_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigRegionRelease) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigRegionRelease) ProtoMessage() {}
+
+func (x *ConfigRegionRelease) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigRegionRelease.ProtoReflect.Descriptor instead.
+func (*ConfigRegionRelease) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *ConfigRegionRelease) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *ConfigRegionRelease) GetState() ConfigRelease_State {
+	if x != nil {
+		return x.State
+	}
+	return ConfigRelease_STATE_UNSPECIFIED
+}
+
+func (x *ConfigRegionRelease) GetStatus() string {
+	if x != nil {
+		return x.Status
+	}
+	return ""
+}
+
+// One change of a staged release.
+type ConfigReleaseChange struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name is empty for the schema of a group.
+	Key *ConfigKey `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	// For an entry: the version that the release creates, and the one that it replaces, or 0 if the entry is new.
+	Version         int64 `protobuf:"varint,2,opt,name=version,proto3" json:"version,omitempty"`
+	PreviousVersion int64 `protobuf:"varint,3,opt,name=previous_version,json=previousVersion,proto3" json:"previous_version,omitempty"`
+	// The size of the replaced content, or an upper bound if it is secret.
+	PreviousBytes int64 `protobuf:"varint,4,opt,name=previous_bytes,json=previousBytes,proto3" json:"previous_bytes,omitempty"`
+	Deletion      bool  `protobuf:"varint,5,opt,name=deletion,proto3" json:"deletion,omitempty"`
+	// Set for a schema, which is attached when the release is promoted. Empty detaches it.
+	Schema []byte `protobuf:"bytes,6,opt,name=schema,proto3,oneof" json:"schema,omitempty"`
+	// The schema that it replaces, and the revision of that one; empty and 0 if there is none.
+	PreviousSchema   []byte `protobuf:"bytes,7,opt,name=previous_schema,json=previousSchema,proto3" json:"previous_schema,omitempty"`
+	PreviousRevision int64  `protobuf:"varint,8,opt,name=previous_revision,json=previousRevision,proto3" json:"previous_revision,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
+}
+
+func (x *ConfigReleaseChange) Reset() {
+	*x = ConfigReleaseChange{}
+	mi := &file_store_v1_config_proto_msgTypes[46]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigReleaseChange) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigReleaseChange) ProtoMessage() {}
+
+func (x *ConfigReleaseChange) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[46]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigReleaseChange.ProtoReflect.Descriptor instead.
+func (*ConfigReleaseChange) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{46}
+}
+
+func (x *ConfigReleaseChange) GetKey() *ConfigKey {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *ConfigReleaseChange) GetVersion() int64 {
+	if x != nil {
+		return x.Version
+	}
+	return 0
+}
+
+func (x *ConfigReleaseChange) GetPreviousVersion() int64 {
+	if x != nil {
+		return x.PreviousVersion
+	}
+	return 0
+}
+
+func (x *ConfigReleaseChange) GetPreviousBytes() int64 {
+	if x != nil {
+		return x.PreviousBytes
+	}
+	return 0
+}
+
+func (x *ConfigReleaseChange) GetDeletion() bool {
+	if x != nil {
+		return x.Deletion
+	}
+	return false
+}
+
+func (x *ConfigReleaseChange) GetSchema() []byte {
+	if x != nil {
+		return x.Schema
+	}
+	return nil
+}
+
+func (x *ConfigReleaseChange) GetPreviousSchema() []byte {
+	if x != nil {
+		return x.PreviousSchema
+	}
+	return nil
+}
+
+func (x *ConfigReleaseChange) GetPreviousRevision() int64 {
+	if x != nil {
+		return x.PreviousRevision
+	}
+	return 0
+}
+
+type ConfigListReleasesRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Namespace; empty means "default".
+	Namespace     string       `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Read          *ReadOptions `protobuf:"bytes,2,opt,name=read,proto3" json:"read,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigListReleasesRequest) Reset() {
+	*x = ConfigListReleasesRequest{}
+	mi := &file_store_v1_config_proto_msgTypes[47]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigListReleasesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigListReleasesRequest) ProtoMessage() {}
+
+func (x *ConfigListReleasesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[47]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigListReleasesRequest.ProtoReflect.Descriptor instead.
+func (*ConfigListReleasesRequest) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{47}
+}
+
+func (x *ConfigListReleasesRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ConfigListReleasesRequest) GetRead() *ReadOptions {
+	if x != nil {
+		return x.Read
+	}
+	return nil
+}
+
+type ConfigListReleasesResponse struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
+	// The unfinished releases and the last 100 others, without their instances.
+	Releases      []*ConfigRelease `protobuf:"bytes,2,rep,name=releases,proto3" json:"releases,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigListReleasesResponse) Reset() {
+	*x = ConfigListReleasesResponse{}
+	mi := &file_store_v1_config_proto_msgTypes[48]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigListReleasesResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigListReleasesResponse) ProtoMessage() {}
+
+func (x *ConfigListReleasesResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[48]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigListReleasesResponse.ProtoReflect.Descriptor instead.
+func (*ConfigListReleasesResponse) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{48}
+}
+
+func (x *ConfigListReleasesResponse) GetHeader() *ResponseHeader {
+	if x != nil {
+		return x.Header
+	}
+	return nil
+}
+
+func (x *ConfigListReleasesResponse) GetReleases() []*ConfigRelease {
+	if x != nil {
+		return x.Releases
+	}
+	return nil
+}
+
+type ConfigGetReleaseRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Namespace; empty means "default".
+	Namespace string       `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Read      *ReadOptions `protobuf:"bytes,2,opt,name=read,proto3" json:"read,omitempty"`
+	Id        int64        `protobuf:"varint,3,opt,name=id,proto3" json:"id,omitempty"`
+	// Also returns the changes of the step with this index.
+	Step          *int32 `protobuf:"varint,4,opt,name=step,proto3,oneof" json:"step,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigGetReleaseRequest) Reset() {
+	*x = ConfigGetReleaseRequest{}
+	mi := &file_store_v1_config_proto_msgTypes[49]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigGetReleaseRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigGetReleaseRequest) ProtoMessage() {}
+
+func (x *ConfigGetReleaseRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[49]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigGetReleaseRequest.ProtoReflect.Descriptor instead.
+func (*ConfigGetReleaseRequest) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{49}
+}
+
+func (x *ConfigGetReleaseRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ConfigGetReleaseRequest) GetRead() *ReadOptions {
+	if x != nil {
+		return x.Read
+	}
+	return nil
+}
+
+func (x *ConfigGetReleaseRequest) GetId() int64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *ConfigGetReleaseRequest) GetStep() int32 {
+	if x != nil && x.Step != nil {
+		return *x.Step
+	}
+	return 0
+}
+
+type ConfigDecideReleaseRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Namespace; empty means "default".
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	// Optional idempotency key that makes retries safe.
+	Operation *OperationId `protobuf:"bytes,2,opt,name=operation,proto3,oneof" json:"operation,omitempty"`
+	Id        int64        `protobuf:"varint,3,opt,name=id,proto3" json:"id,omitempty"`
+	// Types that are valid to be assigned to Decision:
+	//
+	//	*ConfigDecideReleaseRequest_Abort
+	//	*ConfigDecideReleaseRequest_PassStage
+	Decision      isConfigDecideReleaseRequest_Decision `protobuf_oneof:"decision"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigDecideReleaseRequest) Reset() {
+	*x = ConfigDecideReleaseRequest{}
+	mi := &file_store_v1_config_proto_msgTypes[50]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigDecideReleaseRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigDecideReleaseRequest) ProtoMessage() {}
+
+func (x *ConfigDecideReleaseRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[50]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigDecideReleaseRequest.ProtoReflect.Descriptor instead.
+func (*ConfigDecideReleaseRequest) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{50}
+}
+
+func (x *ConfigDecideReleaseRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ConfigDecideReleaseRequest) GetOperation() *OperationId {
+	if x != nil {
+		return x.Operation
+	}
+	return nil
+}
+
+func (x *ConfigDecideReleaseRequest) GetId() int64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *ConfigDecideReleaseRequest) GetDecision() isConfigDecideReleaseRequest_Decision {
+	if x != nil {
+		return x.Decision
+	}
+	return nil
+}
+
+func (x *ConfigDecideReleaseRequest) GetAbort() string {
+	if x != nil {
+		if x, ok := x.Decision.(*ConfigDecideReleaseRequest_Abort); ok {
+			return x.Abort
+		}
+	}
+	return ""
+}
+
+func (x *ConfigDecideReleaseRequest) GetPassStage() int32 {
+	if x != nil {
+		if x, ok := x.Decision.(*ConfigDecideReleaseRequest_PassStage); ok {
+			return x.PassStage
+		}
+	}
+	return 0
+}
+
+type isConfigDecideReleaseRequest_Decision interface {
+	isConfigDecideReleaseRequest_Decision()
+}
+
+type ConfigDecideReleaseRequest_Abort struct {
+	// Aborts the release for this reason.
+	Abort string `protobuf:"bytes,4,opt,name=abort,proto3,oneof"`
+}
+
+type ConfigDecideReleaseRequest_PassStage struct {
+	// This stage, counted from 1, has passed the client's gate.
+	PassStage int32 `protobuf:"varint,5,opt,name=pass_stage,json=passStage,proto3,oneof"`
+}
+
+func (*ConfigDecideReleaseRequest_Abort) isConfigDecideReleaseRequest_Decision() {}
+
+func (*ConfigDecideReleaseRequest_PassStage) isConfigDecideReleaseRequest_Decision() {}
+
+type ConfigReleaseResponse struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Header        *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
+	Release       *ConfigRelease         `protobuf:"bytes,2,opt,name=release,proto3" json:"release,omitempty"`
+	Changes       []*ConfigReleaseChange `protobuf:"bytes,3,rep,name=changes,proto3" json:"changes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigReleaseResponse) Reset() {
+	*x = ConfigReleaseResponse{}
+	mi := &file_store_v1_config_proto_msgTypes[51]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigReleaseResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigReleaseResponse) ProtoMessage() {}
+
+func (x *ConfigReleaseResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[51]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigReleaseResponse.ProtoReflect.Descriptor instead.
+func (*ConfigReleaseResponse) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{51}
+}
+
+func (x *ConfigReleaseResponse) GetHeader() *ResponseHeader {
+	if x != nil {
+		return x.Header
+	}
+	return nil
+}
+
+func (x *ConfigReleaseResponse) GetRelease() *ConfigRelease {
+	if x != nil {
+		return x.Release
+	}
+	return nil
+}
+
+func (x *ConfigReleaseResponse) GetChanges() []*ConfigReleaseChange {
+	if x != nil {
+		return x.Changes
+	}
+	return nil
+}
+
 type ConfigPurgeRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Namespace; empty means "default".
@@ -4111,7 +5404,7 @@ type ConfigPurgeRequest struct {
 
 func (x *ConfigPurgeRequest) Reset() {
 	*x = ConfigPurgeRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[39]
+	mi := &file_store_v1_config_proto_msgTypes[52]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4123,7 +5416,7 @@ func (x *ConfigPurgeRequest) String() string {
 func (*ConfigPurgeRequest) ProtoMessage() {}
 
 func (x *ConfigPurgeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[39]
+	mi := &file_store_v1_config_proto_msgTypes[52]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4136,7 +5429,7 @@ func (x *ConfigPurgeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigPurgeRequest.ProtoReflect.Descriptor instead.
 func (*ConfigPurgeRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{39}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{52}
 }
 
 func (x *ConfigPurgeRequest) GetNamespace() string {
@@ -4198,7 +5491,7 @@ type ConfigPurgeResponse struct {
 
 func (x *ConfigPurgeResponse) Reset() {
 	*x = ConfigPurgeResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[40]
+	mi := &file_store_v1_config_proto_msgTypes[53]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4210,7 +5503,7 @@ func (x *ConfigPurgeResponse) String() string {
 func (*ConfigPurgeResponse) ProtoMessage() {}
 
 func (x *ConfigPurgeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[40]
+	mi := &file_store_v1_config_proto_msgTypes[53]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4223,7 +5516,7 @@ func (x *ConfigPurgeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigPurgeResponse.ProtoReflect.Descriptor instead.
 func (*ConfigPurgeResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{40}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{53}
 }
 
 func (x *ConfigPurgeResponse) GetHeader() *ResponseHeader {
@@ -4277,7 +5570,7 @@ type ConfigHistoryRequest struct {
 
 func (x *ConfigHistoryRequest) Reset() {
 	*x = ConfigHistoryRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[41]
+	mi := &file_store_v1_config_proto_msgTypes[54]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4289,7 +5582,7 @@ func (x *ConfigHistoryRequest) String() string {
 func (*ConfigHistoryRequest) ProtoMessage() {}
 
 func (x *ConfigHistoryRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[41]
+	mi := &file_store_v1_config_proto_msgTypes[54]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4302,7 +5595,7 @@ func (x *ConfigHistoryRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigHistoryRequest.ProtoReflect.Descriptor instead.
 func (*ConfigHistoryRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{41}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{54}
 }
 
 func (x *ConfigHistoryRequest) GetNamespace() string {
@@ -4357,7 +5650,7 @@ type ConfigHistoryResponse struct {
 
 func (x *ConfigHistoryResponse) Reset() {
 	*x = ConfigHistoryResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[42]
+	mi := &file_store_v1_config_proto_msgTypes[55]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4369,7 +5662,7 @@ func (x *ConfigHistoryResponse) String() string {
 func (*ConfigHistoryResponse) ProtoMessage() {}
 
 func (x *ConfigHistoryResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[42]
+	mi := &file_store_v1_config_proto_msgTypes[55]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4382,7 +5675,7 @@ func (x *ConfigHistoryResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigHistoryResponse.ProtoReflect.Descriptor instead.
 func (*ConfigHistoryResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{42}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{55}
 }
 
 func (x *ConfigHistoryResponse) GetHeader() *ResponseHeader {
@@ -4443,7 +5736,7 @@ type ConfigDiffRequest struct {
 
 func (x *ConfigDiffRequest) Reset() {
 	*x = ConfigDiffRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[43]
+	mi := &file_store_v1_config_proto_msgTypes[56]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4455,7 +5748,7 @@ func (x *ConfigDiffRequest) String() string {
 func (*ConfigDiffRequest) ProtoMessage() {}
 
 func (x *ConfigDiffRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[43]
+	mi := &file_store_v1_config_proto_msgTypes[56]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4468,7 +5761,7 @@ func (x *ConfigDiffRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigDiffRequest.ProtoReflect.Descriptor instead.
 func (*ConfigDiffRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{43}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{56}
 }
 
 func (x *ConfigDiffRequest) GetNamespace() string {
@@ -4545,7 +5838,7 @@ type ConfigDiffResponse struct {
 
 func (x *ConfigDiffResponse) Reset() {
 	*x = ConfigDiffResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[44]
+	mi := &file_store_v1_config_proto_msgTypes[57]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4557,7 +5850,7 @@ func (x *ConfigDiffResponse) String() string {
 func (*ConfigDiffResponse) ProtoMessage() {}
 
 func (x *ConfigDiffResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[44]
+	mi := &file_store_v1_config_proto_msgTypes[57]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4570,7 +5863,7 @@ func (x *ConfigDiffResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigDiffResponse.ProtoReflect.Descriptor instead.
 func (*ConfigDiffResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{44}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{57}
 }
 
 func (x *ConfigDiffResponse) GetHeader() *ResponseHeader {
@@ -4647,7 +5940,7 @@ type ConfigRollbackRequest struct {
 
 func (x *ConfigRollbackRequest) Reset() {
 	*x = ConfigRollbackRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[45]
+	mi := &file_store_v1_config_proto_msgTypes[58]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4659,7 +5952,7 @@ func (x *ConfigRollbackRequest) String() string {
 func (*ConfigRollbackRequest) ProtoMessage() {}
 
 func (x *ConfigRollbackRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[45]
+	mi := &file_store_v1_config_proto_msgTypes[58]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4672,7 +5965,7 @@ func (x *ConfigRollbackRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigRollbackRequest.ProtoReflect.Descriptor instead.
 func (*ConfigRollbackRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{45}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{58}
 }
 
 func (x *ConfigRollbackRequest) GetNamespace() string {
@@ -4758,7 +6051,7 @@ type ConfigRetention struct {
 
 func (x *ConfigRetention) Reset() {
 	*x = ConfigRetention{}
-	mi := &file_store_v1_config_proto_msgTypes[46]
+	mi := &file_store_v1_config_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4770,7 +6063,7 @@ func (x *ConfigRetention) String() string {
 func (*ConfigRetention) ProtoMessage() {}
 
 func (x *ConfigRetention) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[46]
+	mi := &file_store_v1_config_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4783,7 +6076,7 @@ func (x *ConfigRetention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigRetention.ProtoReflect.Descriptor instead.
 func (*ConfigRetention) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{46}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ConfigRetention) GetMaxVersions() int32 {
@@ -4820,7 +6113,7 @@ type ConfigSetRetentionRequest struct {
 
 func (x *ConfigSetRetentionRequest) Reset() {
 	*x = ConfigSetRetentionRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[47]
+	mi := &file_store_v1_config_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4832,7 +6125,7 @@ func (x *ConfigSetRetentionRequest) String() string {
 func (*ConfigSetRetentionRequest) ProtoMessage() {}
 
 func (x *ConfigSetRetentionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[47]
+	mi := &file_store_v1_config_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4845,7 +6138,7 @@ func (x *ConfigSetRetentionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSetRetentionRequest.ProtoReflect.Descriptor instead.
 func (*ConfigSetRetentionRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{47}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ConfigSetRetentionRequest) GetNamespace() string {
@@ -4899,7 +6192,7 @@ type ConfigSetRetentionResponse struct {
 
 func (x *ConfigSetRetentionResponse) Reset() {
 	*x = ConfigSetRetentionResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[48]
+	mi := &file_store_v1_config_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4911,7 +6204,7 @@ func (x *ConfigSetRetentionResponse) String() string {
 func (*ConfigSetRetentionResponse) ProtoMessage() {}
 
 func (x *ConfigSetRetentionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[48]
+	mi := &file_store_v1_config_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4924,7 +6217,7 @@ func (x *ConfigSetRetentionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSetRetentionResponse.ProtoReflect.Descriptor instead.
 func (*ConfigSetRetentionResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{48}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ConfigSetRetentionResponse) GetHeader() *ResponseHeader {
@@ -4953,7 +6246,7 @@ type ConfigSchema struct {
 
 func (x *ConfigSchema) Reset() {
 	*x = ConfigSchema{}
-	mi := &file_store_v1_config_proto_msgTypes[49]
+	mi := &file_store_v1_config_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -4965,7 +6258,7 @@ func (x *ConfigSchema) String() string {
 func (*ConfigSchema) ProtoMessage() {}
 
 func (x *ConfigSchema) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[49]
+	mi := &file_store_v1_config_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -4978,7 +6271,7 @@ func (x *ConfigSchema) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSchema.ProtoReflect.Descriptor instead.
 func (*ConfigSchema) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{49}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ConfigSchema) GetGroup() string {
@@ -5044,7 +6337,7 @@ type ConfigViolation struct {
 
 func (x *ConfigViolation) Reset() {
 	*x = ConfigViolation{}
-	mi := &file_store_v1_config_proto_msgTypes[50]
+	mi := &file_store_v1_config_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5056,7 +6349,7 @@ func (x *ConfigViolation) String() string {
 func (*ConfigViolation) ProtoMessage() {}
 
 func (x *ConfigViolation) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[50]
+	mi := &file_store_v1_config_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5069,7 +6362,7 @@ func (x *ConfigViolation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigViolation.ProtoReflect.Descriptor instead.
 func (*ConfigViolation) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{50}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *ConfigViolation) GetKey() *ConfigKey {
@@ -5129,7 +6422,7 @@ type ConfigSetSchemaRequest struct {
 
 func (x *ConfigSetSchemaRequest) Reset() {
 	*x = ConfigSetSchemaRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[51]
+	mi := &file_store_v1_config_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5141,7 +6434,7 @@ func (x *ConfigSetSchemaRequest) String() string {
 func (*ConfigSetSchemaRequest) ProtoMessage() {}
 
 func (x *ConfigSetSchemaRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[51]
+	mi := &file_store_v1_config_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5154,7 +6447,7 @@ func (x *ConfigSetSchemaRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSetSchemaRequest.ProtoReflect.Descriptor instead.
 func (*ConfigSetSchemaRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{51}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *ConfigSetSchemaRequest) GetNamespace() string {
@@ -5254,7 +6547,7 @@ type ConfigSetSchemaResponse struct {
 
 func (x *ConfigSetSchemaResponse) Reset() {
 	*x = ConfigSetSchemaResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[52]
+	mi := &file_store_v1_config_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5266,7 +6559,7 @@ func (x *ConfigSetSchemaResponse) String() string {
 func (*ConfigSetSchemaResponse) ProtoMessage() {}
 
 func (x *ConfigSetSchemaResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[52]
+	mi := &file_store_v1_config_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5279,7 +6572,7 @@ func (x *ConfigSetSchemaResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSetSchemaResponse.ProtoReflect.Descriptor instead.
 func (*ConfigSetSchemaResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{52}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ConfigSetSchemaResponse) GetHeader() *ResponseHeader {
@@ -5322,7 +6615,7 @@ type ConfigDeleteSchemaRequest struct {
 
 func (x *ConfigDeleteSchemaRequest) Reset() {
 	*x = ConfigDeleteSchemaRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[53]
+	mi := &file_store_v1_config_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5334,7 +6627,7 @@ func (x *ConfigDeleteSchemaRequest) String() string {
 func (*ConfigDeleteSchemaRequest) ProtoMessage() {}
 
 func (x *ConfigDeleteSchemaRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[53]
+	mi := &file_store_v1_config_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5347,7 +6640,7 @@ func (x *ConfigDeleteSchemaRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigDeleteSchemaRequest.ProtoReflect.Descriptor instead.
 func (*ConfigDeleteSchemaRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{53}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ConfigDeleteSchemaRequest) GetNamespace() string {
@@ -5401,7 +6694,7 @@ type ConfigDeleteSchemaResponse struct {
 
 func (x *ConfigDeleteSchemaResponse) Reset() {
 	*x = ConfigDeleteSchemaResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[54]
+	mi := &file_store_v1_config_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5413,7 +6706,7 @@ func (x *ConfigDeleteSchemaResponse) String() string {
 func (*ConfigDeleteSchemaResponse) ProtoMessage() {}
 
 func (x *ConfigDeleteSchemaResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[54]
+	mi := &file_store_v1_config_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5426,7 +6719,7 @@ func (x *ConfigDeleteSchemaResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigDeleteSchemaResponse.ProtoReflect.Descriptor instead.
 func (*ConfigDeleteSchemaResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{54}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ConfigDeleteSchemaResponse) GetHeader() *ResponseHeader {
@@ -5449,7 +6742,7 @@ type ConfigListSchemasRequest struct {
 
 func (x *ConfigListSchemasRequest) Reset() {
 	*x = ConfigListSchemasRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[55]
+	mi := &file_store_v1_config_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5461,7 +6754,7 @@ func (x *ConfigListSchemasRequest) String() string {
 func (*ConfigListSchemasRequest) ProtoMessage() {}
 
 func (x *ConfigListSchemasRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[55]
+	mi := &file_store_v1_config_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5474,7 +6767,7 @@ func (x *ConfigListSchemasRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigListSchemasRequest.ProtoReflect.Descriptor instead.
 func (*ConfigListSchemasRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{55}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ConfigListSchemasRequest) GetNamespace() string {
@@ -5508,7 +6801,7 @@ type ConfigListSchemasResponse struct {
 
 func (x *ConfigListSchemasResponse) Reset() {
 	*x = ConfigListSchemasResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[56]
+	mi := &file_store_v1_config_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5520,7 +6813,7 @@ func (x *ConfigListSchemasResponse) String() string {
 func (*ConfigListSchemasResponse) ProtoMessage() {}
 
 func (x *ConfigListSchemasResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[56]
+	mi := &file_store_v1_config_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5533,7 +6826,7 @@ func (x *ConfigListSchemasResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigListSchemasResponse.ProtoReflect.Descriptor instead.
 func (*ConfigListSchemasResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{56}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ConfigListSchemasResponse) GetHeader() *ResponseHeader {
@@ -5570,7 +6863,7 @@ type ConfigGrayRule struct {
 
 func (x *ConfigGrayRule) Reset() {
 	*x = ConfigGrayRule{}
-	mi := &file_store_v1_config_proto_msgTypes[57]
+	mi := &file_store_v1_config_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5582,7 +6875,7 @@ func (x *ConfigGrayRule) String() string {
 func (*ConfigGrayRule) ProtoMessage() {}
 
 func (x *ConfigGrayRule) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[57]
+	mi := &file_store_v1_config_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5595,7 +6888,7 @@ func (x *ConfigGrayRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigGrayRule.ProtoReflect.Descriptor instead.
 func (*ConfigGrayRule) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{57}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ConfigGrayRule) GetInstances() []string {
@@ -5646,13 +6939,15 @@ type ConfigGray struct {
 	// Only the rejections of these principals are in `rejected_by`; empty means all. While access control is enforced, a release
 	// without principals does not abort by itself.
 	RejectionsFrom []string `protobuf:"bytes,10,rep,name=rejections_from,json=rejectionsFrom,proto3" json:"rejections_from,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// The id of the staged release that the version belongs to; 0 if none. That release selects the instances, and `rule` is empty.
+	Release       int64 `protobuf:"varint,11,opt,name=release,proto3" json:"release,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigGray) Reset() {
 	*x = ConfigGray{}
-	mi := &file_store_v1_config_proto_msgTypes[58]
+	mi := &file_store_v1_config_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5664,7 +6959,7 @@ func (x *ConfigGray) String() string {
 func (*ConfigGray) ProtoMessage() {}
 
 func (x *ConfigGray) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[58]
+	mi := &file_store_v1_config_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5677,7 +6972,7 @@ func (x *ConfigGray) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigGray.ProtoReflect.Descriptor instead.
 func (*ConfigGray) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{58}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ConfigGray) GetKey() *ConfigKey {
@@ -5750,6 +7045,13 @@ func (x *ConfigGray) GetRejectionsFrom() []string {
 	return nil
 }
 
+func (x *ConfigGray) GetRelease() int64 {
+	if x != nil {
+		return x.Release
+	}
+	return 0
+}
+
 type ConfigStartGrayRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Namespace; empty means "default".
@@ -5786,7 +7088,7 @@ type ConfigStartGrayRequest struct {
 
 func (x *ConfigStartGrayRequest) Reset() {
 	*x = ConfigStartGrayRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[59]
+	mi := &file_store_v1_config_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5798,7 +7100,7 @@ func (x *ConfigStartGrayRequest) String() string {
 func (*ConfigStartGrayRequest) ProtoMessage() {}
 
 func (x *ConfigStartGrayRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[59]
+	mi := &file_store_v1_config_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5811,7 +7113,7 @@ func (x *ConfigStartGrayRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigStartGrayRequest.ProtoReflect.Descriptor instead.
 func (*ConfigStartGrayRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{59}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ConfigStartGrayRequest) GetNamespace() string {
@@ -5928,7 +7230,7 @@ type ConfigEndGrayRequest struct {
 
 func (x *ConfigEndGrayRequest) Reset() {
 	*x = ConfigEndGrayRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[60]
+	mi := &file_store_v1_config_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5940,7 +7242,7 @@ func (x *ConfigEndGrayRequest) String() string {
 func (*ConfigEndGrayRequest) ProtoMessage() {}
 
 func (x *ConfigEndGrayRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[60]
+	mi := &file_store_v1_config_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5953,7 +7255,7 @@ func (x *ConfigEndGrayRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigEndGrayRequest.ProtoReflect.Descriptor instead.
 func (*ConfigEndGrayRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{60}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ConfigEndGrayRequest) GetNamespace() string {
@@ -6034,7 +7336,7 @@ type ConfigGrayResponse struct {
 
 func (x *ConfigGrayResponse) Reset() {
 	*x = ConfigGrayResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[61]
+	mi := &file_store_v1_config_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6046,7 +7348,7 @@ func (x *ConfigGrayResponse) String() string {
 func (*ConfigGrayResponse) ProtoMessage() {}
 
 func (x *ConfigGrayResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[61]
+	mi := &file_store_v1_config_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6059,7 +7361,7 @@ func (x *ConfigGrayResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigGrayResponse.ProtoReflect.Descriptor instead.
 func (*ConfigGrayResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{61}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ConfigGrayResponse) GetHeader() *ResponseHeader {
@@ -6103,7 +7405,7 @@ type ConfigListGraysRequest struct {
 
 func (x *ConfigListGraysRequest) Reset() {
 	*x = ConfigListGraysRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[62]
+	mi := &file_store_v1_config_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6115,7 +7417,7 @@ func (x *ConfigListGraysRequest) String() string {
 func (*ConfigListGraysRequest) ProtoMessage() {}
 
 func (x *ConfigListGraysRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[62]
+	mi := &file_store_v1_config_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6128,7 +7430,7 @@ func (x *ConfigListGraysRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigListGraysRequest.ProtoReflect.Descriptor instead.
 func (*ConfigListGraysRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{62}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ConfigListGraysRequest) GetNamespace() string {
@@ -6162,7 +7464,7 @@ type ConfigListGraysResponse struct {
 
 func (x *ConfigListGraysResponse) Reset() {
 	*x = ConfigListGraysResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[63]
+	mi := &file_store_v1_config_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6174,7 +7476,7 @@ func (x *ConfigListGraysResponse) String() string {
 func (*ConfigListGraysResponse) ProtoMessage() {}
 
 func (x *ConfigListGraysResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[63]
+	mi := &file_store_v1_config_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6187,7 +7489,7 @@ func (x *ConfigListGraysResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigListGraysResponse.ProtoReflect.Descriptor instead.
 func (*ConfigListGraysResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{63}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *ConfigListGraysResponse) GetHeader() *ResponseHeader {
@@ -6215,7 +7517,7 @@ type ConfigReceiptsRequest struct {
 
 func (x *ConfigReceiptsRequest) Reset() {
 	*x = ConfigReceiptsRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[64]
+	mi := &file_store_v1_config_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6227,7 +7529,7 @@ func (x *ConfigReceiptsRequest) String() string {
 func (*ConfigReceiptsRequest) ProtoMessage() {}
 
 func (x *ConfigReceiptsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[64]
+	mi := &file_store_v1_config_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6240,7 +7542,7 @@ func (x *ConfigReceiptsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigReceiptsRequest.ProtoReflect.Descriptor instead.
 func (*ConfigReceiptsRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{64}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ConfigReceiptsRequest) GetNamespace() string {
@@ -6274,7 +7576,7 @@ type ConfigReceiptsResponse struct {
 
 func (x *ConfigReceiptsResponse) Reset() {
 	*x = ConfigReceiptsResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[65]
+	mi := &file_store_v1_config_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6286,7 +7588,7 @@ func (x *ConfigReceiptsResponse) String() string {
 func (*ConfigReceiptsResponse) ProtoMessage() {}
 
 func (x *ConfigReceiptsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[65]
+	mi := &file_store_v1_config_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6299,7 +7601,7 @@ func (x *ConfigReceiptsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigReceiptsResponse.ProtoReflect.Descriptor instead.
 func (*ConfigReceiptsResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{65}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ConfigReceiptsResponse) GetHeader() *ResponseHeader {
@@ -6355,14 +7657,17 @@ type ConfigReceipt struct {
 	// resolved; otherwise empty. A fixed text replaces a message that could quote a secret.
 	Failure string `protobuf:"bytes,6,opt,name=failure,proto3" json:"failure,omitempty"`
 	// The target version, which the subscriber should run now; 0 if the entry does not exist for it.
-	MeantVersion  int64 `protobuf:"varint,7,opt,name=meant_version,json=meantVersion,proto3" json:"meant_version,omitempty"`
+	MeantVersion int64        `protobuf:"varint,7,opt,name=meant_version,json=meantVersion,proto3" json:"meant_version,omitempty"`
+	Health       ConfigHealth `protobuf:"varint,8,opt,name=health,proto3,enum=store.v1.ConfigHealth" json:"health,omitempty"`
+	// A random number that identifies the subscription. It changes when the subscriber reconnects.
+	StreamId      int64 `protobuf:"varint,9,opt,name=stream_id,json=streamId,proto3" json:"stream_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigReceipt) Reset() {
 	*x = ConfigReceipt{}
-	mi := &file_store_v1_config_proto_msgTypes[66]
+	mi := &file_store_v1_config_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6374,7 +7679,7 @@ func (x *ConfigReceipt) String() string {
 func (*ConfigReceipt) ProtoMessage() {}
 
 func (x *ConfigReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[66]
+	mi := &file_store_v1_config_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6387,7 +7692,7 @@ func (x *ConfigReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigReceipt.ProtoReflect.Descriptor instead.
 func (*ConfigReceipt) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{66}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ConfigReceipt) GetInstance() *ConfigInstance {
@@ -6439,6 +7744,20 @@ func (x *ConfigReceipt) GetMeantVersion() int64 {
 	return 0
 }
 
+func (x *ConfigReceipt) GetHealth() ConfigHealth {
+	if x != nil {
+		return x.Health
+	}
+	return ConfigHealth_CONFIG_HEALTH_UNSPECIFIED
+}
+
+func (x *ConfigReceipt) GetStreamId() int64 {
+	if x != nil {
+		return x.StreamId
+	}
+	return 0
+}
+
 type ConfigSubscribeRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Types that are valid to be assigned to Request:
@@ -6452,7 +7771,7 @@ type ConfigSubscribeRequest struct {
 
 func (x *ConfigSubscribeRequest) Reset() {
 	*x = ConfigSubscribeRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[67]
+	mi := &file_store_v1_config_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6464,7 +7783,7 @@ func (x *ConfigSubscribeRequest) String() string {
 func (*ConfigSubscribeRequest) ProtoMessage() {}
 
 func (x *ConfigSubscribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[67]
+	mi := &file_store_v1_config_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6477,7 +7796,7 @@ func (x *ConfigSubscribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSubscribeRequest.ProtoReflect.Descriptor instead.
 func (*ConfigSubscribeRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{67}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ConfigSubscribeRequest) GetRequest() isConfigSubscribeRequest_Request {
@@ -6567,7 +7886,7 @@ type ConfigSubscription struct {
 
 func (x *ConfigSubscription) Reset() {
 	*x = ConfigSubscription{}
-	mi := &file_store_v1_config_proto_msgTypes[68]
+	mi := &file_store_v1_config_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6579,7 +7898,7 @@ func (x *ConfigSubscription) String() string {
 func (*ConfigSubscription) ProtoMessage() {}
 
 func (x *ConfigSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[68]
+	mi := &file_store_v1_config_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6592,7 +7911,7 @@ func (x *ConfigSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSubscription.ProtoReflect.Descriptor instead.
 func (*ConfigSubscription) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{68}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ConfigSubscription) GetNamespace() string {
@@ -6677,7 +7996,7 @@ type ConfigKnown struct {
 
 func (x *ConfigKnown) Reset() {
 	*x = ConfigKnown{}
-	mi := &file_store_v1_config_proto_msgTypes[69]
+	mi := &file_store_v1_config_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6689,7 +8008,7 @@ func (x *ConfigKnown) String() string {
 func (*ConfigKnown) ProtoMessage() {}
 
 func (x *ConfigKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[69]
+	mi := &file_store_v1_config_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6702,7 +8021,7 @@ func (x *ConfigKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigKnown.ProtoReflect.Descriptor instead.
 func (*ConfigKnown) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{69}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *ConfigKnown) GetKey() *ConfigKey {
@@ -6742,7 +8061,7 @@ type ConfigAck struct {
 
 func (x *ConfigAck) Reset() {
 	*x = ConfigAck{}
-	mi := &file_store_v1_config_proto_msgTypes[70]
+	mi := &file_store_v1_config_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6754,7 +8073,7 @@ func (x *ConfigAck) String() string {
 func (*ConfigAck) ProtoMessage() {}
 
 func (x *ConfigAck) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[70]
+	mi := &file_store_v1_config_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6767,7 +8086,7 @@ func (x *ConfigAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigAck.ProtoReflect.Descriptor instead.
 func (*ConfigAck) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{70}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *ConfigAck) GetKey() *ConfigKey {
@@ -6811,7 +8130,7 @@ type ConfigAcknowledgeRequest struct {
 
 func (x *ConfigAcknowledgeRequest) Reset() {
 	*x = ConfigAcknowledgeRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[71]
+	mi := &file_store_v1_config_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6823,7 +8142,7 @@ func (x *ConfigAcknowledgeRequest) String() string {
 func (*ConfigAcknowledgeRequest) ProtoMessage() {}
 
 func (x *ConfigAcknowledgeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[71]
+	mi := &file_store_v1_config_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6836,7 +8155,7 @@ func (x *ConfigAcknowledgeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigAcknowledgeRequest.ProtoReflect.Descriptor instead.
 func (*ConfigAcknowledgeRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{71}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *ConfigAcknowledgeRequest) GetNamespace() string {
@@ -6869,7 +8188,7 @@ type ConfigAcknowledgeResponse struct {
 
 func (x *ConfigAcknowledgeResponse) Reset() {
 	*x = ConfigAcknowledgeResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[72]
+	mi := &file_store_v1_config_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6881,7 +8200,7 @@ func (x *ConfigAcknowledgeResponse) String() string {
 func (*ConfigAcknowledgeResponse) ProtoMessage() {}
 
 func (x *ConfigAcknowledgeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[72]
+	mi := &file_store_v1_config_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6894,7 +8213,7 @@ func (x *ConfigAcknowledgeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigAcknowledgeResponse.ProtoReflect.Descriptor instead.
 func (*ConfigAcknowledgeResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{72}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *ConfigAcknowledgeResponse) GetHeader() *ResponseHeader {
@@ -6912,7 +8231,7 @@ type ConfigRotateKeyRequest struct {
 
 func (x *ConfigRotateKeyRequest) Reset() {
 	*x = ConfigRotateKeyRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[73]
+	mi := &file_store_v1_config_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6924,7 +8243,7 @@ func (x *ConfigRotateKeyRequest) String() string {
 func (*ConfigRotateKeyRequest) ProtoMessage() {}
 
 func (x *ConfigRotateKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[73]
+	mi := &file_store_v1_config_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6937,7 +8256,7 @@ func (x *ConfigRotateKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigRotateKeyRequest.ProtoReflect.Descriptor instead.
 func (*ConfigRotateKeyRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{73}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{86}
 }
 
 type ConfigRotateKeyResponse struct {
@@ -6953,7 +8272,7 @@ type ConfigRotateKeyResponse struct {
 
 func (x *ConfigRotateKeyResponse) Reset() {
 	*x = ConfigRotateKeyResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[74]
+	mi := &file_store_v1_config_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6965,7 +8284,7 @@ func (x *ConfigRotateKeyResponse) String() string {
 func (*ConfigRotateKeyResponse) ProtoMessage() {}
 
 func (x *ConfigRotateKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[74]
+	mi := &file_store_v1_config_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6978,7 +8297,7 @@ func (x *ConfigRotateKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigRotateKeyResponse.ProtoReflect.Descriptor instead.
 func (*ConfigRotateKeyResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{74}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{87}
 }
 
 func (x *ConfigRotateKeyResponse) GetHeader() *ResponseHeader {
@@ -7028,7 +8347,7 @@ type ConfigSubscribeResponse struct {
 
 func (x *ConfigSubscribeResponse) Reset() {
 	*x = ConfigSubscribeResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[75]
+	mi := &file_store_v1_config_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7040,7 +8359,7 @@ func (x *ConfigSubscribeResponse) String() string {
 func (*ConfigSubscribeResponse) ProtoMessage() {}
 
 func (x *ConfigSubscribeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[75]
+	mi := &file_store_v1_config_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7053,7 +8372,7 @@ func (x *ConfigSubscribeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSubscribeResponse.ProtoReflect.Descriptor instead.
 func (*ConfigSubscribeResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{75}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ConfigSubscribeResponse) GetHeader() *ResponseHeader {
@@ -7119,7 +8438,7 @@ type ConfigChange struct {
 
 func (x *ConfigChange) Reset() {
 	*x = ConfigChange{}
-	mi := &file_store_v1_config_proto_msgTypes[76]
+	mi := &file_store_v1_config_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7131,7 +8450,7 @@ func (x *ConfigChange) String() string {
 func (*ConfigChange) ProtoMessage() {}
 
 func (x *ConfigChange) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[76]
+	mi := &file_store_v1_config_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7144,7 +8463,7 @@ func (x *ConfigChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigChange.ProtoReflect.Descriptor instead.
 func (*ConfigChange) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{76}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ConfigChange) GetEntry() *ConfigEntry {
@@ -7188,7 +8507,7 @@ type ConfigUnresolved struct {
 
 func (x *ConfigUnresolved) Reset() {
 	*x = ConfigUnresolved{}
-	mi := &file_store_v1_config_proto_msgTypes[77]
+	mi := &file_store_v1_config_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7200,7 +8519,7 @@ func (x *ConfigUnresolved) String() string {
 func (*ConfigUnresolved) ProtoMessage() {}
 
 func (x *ConfigUnresolved) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[77]
+	mi := &file_store_v1_config_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7213,7 +8532,7 @@ func (x *ConfigUnresolved) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigUnresolved.ProtoReflect.Descriptor instead.
 func (*ConfigUnresolved) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{77}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ConfigUnresolved) GetCode() string {
@@ -7237,7 +8556,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x15store/v1/config.proto\x12\bstore.v1\x1a\x15store/v1/common.proto\"5\n" +
 	"\tConfigKey\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x12\n" +
-	"\x04name\x18\x02 \x01(\tR\x04name\"\xab\t\n" +
+	"\x04name\x18\x02 \x01(\tR\x04name\"\xf5\t\n" +
 	"\vConfigEntry\x12%\n" +
 	"\x03key\x18\x01 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x03R\aversion\x12(\n" +
@@ -7273,17 +8592,20 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\tuses_gray\x18\x1c \x01(\bR\busesGray\x123\n" +
 	"\x06review\x18\x1e \x01(\v2\x16.store.v1.ConfigReviewH\x00R\x06review\x88\x01\x01\x12%\n" +
 	"\x0eprincipal_name\x182 \x01(\tR\rprincipalName\x12.\n" +
-	"\x06origin\x183 \x01(\v2\x16.store.v1.ConfigOriginR\x06origin\x1a9\n" +
+	"\x06origin\x183 \x01(\v2\x16.store.v1.ConfigOriginR\x06origin\x12\x18\n" +
+	"\arelease\x184 \x01(\x03R\arelease\x12.\n" +
+	"\x06stages\x185 \x01(\v2\x16.store.v1.ConfigStagesR\x06stages\x1a9\n" +
 	"\vLabelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\t\n" +
-	"\a_review\"\xa2\x01\n" +
+	"\a_review\"\xbc\x01\n" +
 	"\fConfigOrigin\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x03R\aversion\x12\x1a\n" +
 	"\brevision\x18\x03 \x01(\x03R\brevision\x12\x1c\n" +
 	"\tprincipal\x18\x04 \x01(\tR\tprincipal\x12&\n" +
-	"\x0fpublished_at_ms\x18\x05 \x01(\x03R\rpublishedAtMs\"\xfd\x02\n" +
+	"\x0fpublished_at_ms\x18\x05 \x01(\x03R\rpublishedAtMs\x12\x18\n" +
+	"\arelease\x18\x06 \x01(\x03R\arelease\"\xfd\x02\n" +
 	"\x10ConfigCanaryStep\x129\n" +
 	"\x06action\x18\x01 \x01(\x0e2!.store.v1.ConfigCanaryStep.ActionR\x06action\x12\x1c\n" +
 	"\tprincipal\x18\x02 \x01(\tR\tprincipal\x12\x16\n" +
@@ -7417,10 +8739,11 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x04more\x18\x05 \x01(\bR\x04more\"D\n" +
 	"\x12ConfigGroupSummary\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x18\n" +
-	"\aentries\x18\x02 \x01(\x05R\aentries\"_\n" +
+	"\aentries\x18\x02 \x01(\x05R\aentries\"{\n" +
 	"\rConfigSummary\x12+\n" +
 	"\x05entry\x18\x01 \x01(\v2\x15.store.v1.ConfigEntryR\x05entry\x12!\n" +
-	"\fgray_version\x18\x02 \x01(\x03R\vgrayVersion\"\x89\x01\n" +
+	"\fgray_version\x18\x02 \x01(\x03R\vgrayVersion\x12\x1a\n" +
+	"\brevision\x18\x03 \x01(\x03R\brevision\"\x89\x01\n" +
 	"\x17ConfigReferencesRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12)\n" +
 	"\x04read\x18\x02 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\x12%\n" +
@@ -7514,7 +8837,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x10selected_entries\x18\x06 \x03(\v2\x13.store.v1.ConfigKeyR\x0fselectedEntries\x128\n" +
 	"\rnamed_secrets\x18\a \x03(\v2\x13.store.v1.ConfigKeyR\fnamedSecrets\x12\x1f\n" +
 	"\vdrafts_only\x18\b \x01(\bR\n" +
-	"draftsOnly\"\x84\x04\n" +
+	"draftsOnly\"\x9c\x04\n" +
 	"\x11ConfigPlanRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1b\n" +
 	"\tupload_id\x18\x02 \x01(\tR\buploadId\x12\x14\n" +
@@ -7529,13 +8852,14 @@ const file_store_v1_config_proto_rawDesc = "" +
 	" \x01(\bR\x05force\x12\x18\n" +
 	"\arequest\x18\v \x01(\bR\arequest\x12\x1a\n" +
 	"\boverride\x18\f \x01(\bR\boverride\x12)\n" +
-	"\x10allow_unresolved\x18\r \x01(\bR\x0fallowUnresolved\x12\x14\n" +
+	"\x10allow_unresolved\x18\r \x01(\bR\x0fallowUnresolved\x12\x16\n" +
+	"\x06staged\x18\x0e \x01(\bR\x06staged\x12\x14\n" +
 	"\x05allow\x18\x10 \x03(\tR\x05allow\"@\n" +
 	"\x04Mode\x12\x14\n" +
 	"\x10MODE_UNSPECIFIED\x10\x00\x12\x10\n" +
 	"\fMODE_DRY_RUN\x10\x01\x12\x10\n" +
 	"\fMODE_COMPARE\x10\x02B\t\n" +
-	"\a_source\"\x8d\x03\n" +
+	"\a_source\"\xbf\x03\n" +
 	"\x12ConfigPlanResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12&\n" +
 	"\fmissing_part\x18\x02 \x01(\x05H\x00R\vmissingPart\x88\x01\x01\x12\x18\n" +
@@ -7547,7 +8871,9 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\tunchanged\x18\b \x01(\x05R\tunchanged\x12\x1a\n" +
 	"\bwarnings\x18\t \x03(\tR\bwarnings\x12+\n" +
 	"\x11separate_requests\x18\n" +
-	" \x01(\bR\x10separateRequestsB\x0f\n" +
+	" \x01(\bR\x10separateRequests\x12\x16\n" +
+	"\x06staged\x18\v \x01(\bR\x06staged\x12\x18\n" +
+	"\arelease\x18\f \x01(\x03R\areleaseB\x0f\n" +
 	"\r_missing_part\"\xa3\x04\n" +
 	"\x0eConfigPlanItem\x12%\n" +
 	"\x03key\x18\x01 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\x12\x16\n" +
@@ -7574,13 +8900,15 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\f_detach_step\"M\n" +
 	"\x0eConfigPlanStep\x12%\n" +
 	"\x0eneeds_approval\x18\x01 \x01(\bR\rneedsApproval\x12\x14\n" +
-	"\x05waits\x18\x02 \x01(\bR\x05waits\"\xf4\x03\n" +
+	"\x05waits\x18\x02 \x01(\bR\x05waits\"\xfd\x04\n" +
 	"\x12ConfigApplyRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x12-\n" +
 	"\x06drafts\x18\x03 \x03(\v2\x15.store.v1.ConfigDraftR\x06drafts\x126\n" +
 	"\tdeletions\x18\x04 \x03(\v2\x18.store.v1.ConfigDeletionR\tdeletions\x126\n" +
-	"\aschemas\x18\x05 \x03(\v2\x1c.store.v1.ConfigSchemaChangeR\aschemas\x12\x16\n" +
+	"\aschemas\x18\x05 \x03(\v2\x1c.store.v1.ConfigSchemaChangeR\aschemas\x12?\n" +
+	"\frestorations\x18\v \x03(\v2\x1b.store.v1.ConfigRestorationR\frestorations\x12:\n" +
+	"\arelease\x18\f \x01(\v2\x1b.store.v1.ConfigReleaseStepH\x01R\arelease\x88\x01\x01\x12\x16\n" +
 	"\x06author\x18\x06 \x01(\tR\x06author\x12\x18\n" +
 	"\acomment\x18\a \x01(\tR\acomment\x12\x14\n" +
 	"\x05force\x18\b \x01(\bR\x05force\x12)\n" +
@@ -7590,17 +8918,118 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReason\x12\x14\n" +
 	"\x05allow\x18\x10 \x03(\tR\x05allowB\f\n" +
 	"\n" +
-	"_operation\"\x9e\x01\n" +
+	"_operationB\n" +
+	"\n" +
+	"\b_release\"\x99\x01\n" +
+	"\x11ConfigRestoration\x12%\n" +
+	"\x03key\x18\x01 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\x03R\aversion\x12.\n" +
+	"\x10expected_version\x18\x03 \x01(\x03H\x00R\x0fexpectedVersion\x88\x01\x01B\x13\n" +
+	"\x11_expected_version\"\x9e\x01\n" +
 	"\x12ConfigSchemaChange\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x16\n" +
 	"\x06schema\x18\x03 \x01(\fR\x06schema\x120\n" +
 	"\x11expected_revision\x18\x04 \x01(\x03H\x00R\x10expectedRevision\x88\x01\x01B\x14\n" +
-	"\x12_expected_revision\"\x98\x01\n" +
+	"\x12_expected_revision\"\xb2\x01\n" +
 	"\x13ConfigApplyResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x123\n" +
 	"\boutcomes\x18\x02 \x03(\v2\x17.store.v1.ConfigOutcomeR\boutcomes\x12\x1a\n" +
-	"\bwarnings\x18\x03 \x03(\tR\bwarnings\"\xa8\x02\n" +
+	"\bwarnings\x18\x03 \x03(\tR\bwarnings\x12\x18\n" +
+	"\arelease\x18\x04 \x01(\x03R\arelease\"l\n" +
+	"\fConfigStages\x12-\n" +
+	"\x06stages\x18\x01 \x03(\v2\x15.store.v1.ConfigStageR\x06stages\x12\x17\n" +
+	"\asoak_ms\x18\x02 \x01(\x03R\x06soakMs\x12\x14\n" +
+	"\x05gated\x18\x03 \x01(\bR\x05gated\"Q\n" +
+	"\vConfigStage\x12\x1e\n" +
+	"\tinstances\x18\x01 \x01(\x05H\x00R\tinstances\x12\x1a\n" +
+	"\apercent\x18\x02 \x01(\x05H\x00R\apercentB\x06\n" +
+	"\x04size\"\xa0\x01\n" +
+	"\x11ConfigReleaseStep\x12\x18\n" +
+	"\arelease\x18\x01 \x01(\x03R\arelease\x12\x12\n" +
+	"\x04step\x18\x02 \x01(\x05R\x04step\x12\x14\n" +
+	"\x05steps\x18\x03 \x01(\x05R\x05steps\x12.\n" +
+	"\x06stages\x18\x04 \x01(\v2\x16.store.v1.ConfigStagesR\x06stages\x12\x17\n" +
+	"\aplan_id\x18\x05 \x01(\tR\x06planId\"\xe9\x06\n" +
+	"\rConfigRelease\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x03R\x02id\x123\n" +
+	"\x05state\x18\x02 \x01(\x0e2\x1d.store.v1.ConfigRelease.StateR\x05state\x12.\n" +
+	"\x06stages\x18\x03 \x01(\v2\x16.store.v1.ConfigStagesR\x06stages\x12\x14\n" +
+	"\x05stage\x18\x04 \x01(\x05R\x05stage\x12=\n" +
+	"\tinstances\x18\x05 \x03(\v2\x1f.store.v1.ConfigReleaseInstanceR\tinstances\x12\x16\n" +
+	"\x06status\x18\x06 \x01(\tR\x06status\x12\x1f\n" +
+	"\vawaits_gate\x18\a \x01(\bR\n" +
+	"awaitsGate\x12\x1f\n" +
+	"\vgate_passed\x18\b \x01(\x05R\n" +
+	"gatePassed\x12\x1c\n" +
+	"\tprincipal\x18\t \x01(\tR\tprincipal\x12\x16\n" +
+	"\x06author\x18\n" +
+	" \x01(\tR\x06author\x12\x18\n" +
+	"\acomment\x18\v \x01(\tR\acomment\x12\"\n" +
+	"\rstarted_at_ms\x18\f \x01(\x03R\vstartedAtMs\x12\"\n" +
+	"\rupdated_at_ms\x18\r \x01(\x03R\vupdatedAtMs\x12\x17\n" +
+	"\aplan_id\x18\x0e \x01(\tR\x06planId\x12\x14\n" +
+	"\x05steps\x18\x0f \x01(\x05R\x05steps\x12#\n" +
+	"\rapplied_steps\x18\x10 \x01(\x05R\fappliedSteps\x12\x1f\n" +
+	"\vended_steps\x18\x11 \x01(\x05R\n" +
+	"endedSteps\x12\x16\n" +
+	"\x06groups\x18\x12 \x03(\tR\x06groups\x12)\n" +
+	"\x10allows_unchecked\x18\x13 \x01(\bR\x0fallowsUnchecked\x127\n" +
+	"\aregions\x18\x14 \x03(\v2\x1d.store.v1.ConfigRegionReleaseR\aregions\x12\x12\n" +
+	"\x04home\x18\x15 \x01(\tR\x04home\"\x96\x01\n" +
+	"\x05State\x12\x15\n" +
+	"\x11STATE_UNSPECIFIED\x10\x00\x12\x13\n" +
+	"\x0fSTATE_PREPARING\x10\x01\x12\x11\n" +
+	"\rSTATE_RUNNING\x10\x02\x12\x13\n" +
+	"\x0fSTATE_PROMOTING\x10\x03\x12\x12\n" +
+	"\x0eSTATE_RELEASED\x10\x04\x12\x12\n" +
+	"\x0eSTATE_ABORTING\x10\x05\x12\x11\n" +
+	"\rSTATE_ABORTED\x10\x06\"m\n" +
+	"\x15ConfigReleaseInstance\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12.\n" +
+	"\x06health\x18\x02 \x01(\x0e2\x16.store.v1.ConfigHealthR\x06health\x12\x14\n" +
+	"\x05ready\x18\x03 \x01(\bR\x05ready\"z\n" +
+	"\x13ConfigRegionRelease\x12\x16\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\x123\n" +
+	"\x05state\x18\x02 \x01(\x0e2\x1d.store.v1.ConfigRelease.StateR\x05state\x12\x16\n" +
+	"\x06status\x18\x03 \x01(\tR\x06status\"\xc2\x02\n" +
+	"\x13ConfigReleaseChange\x12%\n" +
+	"\x03key\x18\x01 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\x12\x18\n" +
+	"\aversion\x18\x02 \x01(\x03R\aversion\x12)\n" +
+	"\x10previous_version\x18\x03 \x01(\x03R\x0fpreviousVersion\x12%\n" +
+	"\x0eprevious_bytes\x18\x04 \x01(\x03R\rpreviousBytes\x12\x1a\n" +
+	"\bdeletion\x18\x05 \x01(\bR\bdeletion\x12\x1b\n" +
+	"\x06schema\x18\x06 \x01(\fH\x00R\x06schema\x88\x01\x01\x12'\n" +
+	"\x0fprevious_schema\x18\a \x01(\fR\x0epreviousSchema\x12+\n" +
+	"\x11previous_revision\x18\b \x01(\x03R\x10previousRevisionB\t\n" +
+	"\a_schema\"d\n" +
+	"\x19ConfigListReleasesRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12)\n" +
+	"\x04read\x18\x02 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\"\x83\x01\n" +
+	"\x1aConfigListReleasesResponse\x120\n" +
+	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x123\n" +
+	"\breleases\x18\x02 \x03(\v2\x17.store.v1.ConfigReleaseR\breleases\"\x94\x01\n" +
+	"\x17ConfigGetReleaseRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12)\n" +
+	"\x04read\x18\x02 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\x12\x0e\n" +
+	"\x02id\x18\x03 \x01(\x03R\x02id\x12\x17\n" +
+	"\x04step\x18\x04 \x01(\x05H\x00R\x04step\x88\x01\x01B\a\n" +
+	"\x05_step\"\xd7\x01\n" +
+	"\x1aConfigDecideReleaseRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
+	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x01R\toperation\x88\x01\x01\x12\x0e\n" +
+	"\x02id\x18\x03 \x01(\x03R\x02id\x12\x16\n" +
+	"\x05abort\x18\x04 \x01(\tH\x00R\x05abort\x12\x1f\n" +
+	"\n" +
+	"pass_stage\x18\x05 \x01(\x05H\x00R\tpassStageB\n" +
+	"\n" +
+	"\bdecisionB\f\n" +
+	"\n" +
+	"_operation\"\xb5\x01\n" +
+	"\x15ConfigReleaseResponse\x120\n" +
+	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x121\n" +
+	"\arelease\x18\x02 \x01(\v2\x17.store.v1.ConfigReleaseR\arelease\x127\n" +
+	"\achanges\x18\x03 \x03(\v2\x1d.store.v1.ConfigReleaseChangeR\achanges\"\xa8\x02\n" +
 	"\x12ConfigPurgeRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x12%\n" +
@@ -7747,7 +9176,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\apercent\x18\x04 \x01(\x05R\apercent\x1a9\n" +
 	"\vLabelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xe1\x02\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xfb\x02\n" +
 	"\n" +
 	"ConfigGray\x12%\n" +
 	"\x03key\x18\x01 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\x12\x18\n" +
@@ -7762,7 +9191,8 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\vrejected_by\x18\t \x03(\tR\n" +
 	"rejectedBy\x12'\n" +
 	"\x0frejections_from\x18\n" +
-	" \x03(\tR\x0erejectionsFrom\"\xe6\x04\n" +
+	" \x03(\tR\x0erejectionsFrom\x12\x18\n" +
+	"\arelease\x18\v \x01(\x03R\arelease\"\xe6\x04\n" +
 	"\x16ConfigStartGrayRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x120\n" +
@@ -7819,7 +9249,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x0esilent_members\x18\x03 \x03(\tR\rsilentMembers\x12!\n" +
 	"\fgray_version\x18\x04 \x01(\x03R\vgrayVersion\x12\x1f\n" +
 	"\vrejected_by\x18\x05 \x03(\tR\n" +
-	"rejectedBy\"\x96\x02\n" +
+	"rejectedBy\"\xe3\x02\n" +
 	"\rConfigReceipt\x124\n" +
 	"\binstance\x18\x01 \x01(\v2\x18.store.v1.ConfigInstanceR\binstance\x12\x16\n" +
 	"\x06member\x18\x02 \x01(\tR\x06member\x12!\n" +
@@ -7827,7 +9257,9 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x0frunning_version\x18\x04 \x01(\x03R\x0erunningVersion\x12,\n" +
 	"\x12acknowledged_at_ms\x18\x05 \x01(\x03R\x10acknowledgedAtMs\x12\x18\n" +
 	"\afailure\x18\x06 \x01(\tR\afailure\x12#\n" +
-	"\rmeant_version\x18\a \x01(\x03R\fmeantVersion\"\x82\x01\n" +
+	"\rmeant_version\x18\a \x01(\x03R\fmeantVersion\x12.\n" +
+	"\x06health\x18\b \x01(\x0e2\x16.store.v1.ConfigHealthR\x06health\x12\x1b\n" +
+	"\tstream_id\x18\t \x01(\x03R\bstreamId\"\x82\x01\n" +
 	"\x16ConfigSubscribeRequest\x124\n" +
 	"\x05start\x18\x01 \x01(\v2\x1c.store.v1.ConfigSubscriptionH\x00R\x05start\x12'\n" +
 	"\x03ack\x18\x02 \x01(\v2\x13.store.v1.ConfigAckH\x00R\x03ackB\t\n" +
@@ -7903,13 +9335,17 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x14CONFIG_CAUSE_PUBLISH\x10\x00\x12\x19\n" +
 	"\x15CONFIG_CAUSE_ROLLBACK\x10\x01\x12\x15\n" +
 	"\x11CONFIG_CAUSE_GRAY\x10\x02\x12\x17\n" +
-	"\x13CONFIG_CAUSE_DELETE\x10\x03*\xab\x01\n" +
+	"\x13CONFIG_CAUSE_DELETE\x10\x03*d\n" +
+	"\fConfigHealth\x12\x1d\n" +
+	"\x19CONFIG_HEALTH_UNSPECIFIED\x10\x00\x12\x19\n" +
+	"\x15CONFIG_HEALTH_HEALTHY\x10\x01\x12\x1a\n" +
+	"\x16CONFIG_HEALTH_CRITICAL\x10\x02*\xab\x01\n" +
 	"\x10ConfigChangeKind\x12\x1b\n" +
 	"\x17CONFIG_CHANGE_KIND_NEXT\x10\x00\x12\x1e\n" +
 	"\x1aCONFIG_CHANGE_KIND_PRESENT\x10\x01\x12\x1a\n" +
 	"\x16CONFIG_CHANGE_KIND_GAP\x10\x02\x12\x1d\n" +
 	"\x19CONFIG_CHANGE_KIND_LAGGED\x10\x03\x12\x1f\n" +
-	"\x1bCONFIG_CHANGE_KIND_REVERTED\x10\x042\xe8\x0f\n" +
+	"\x1bCONFIG_CHANGE_KIND_REVERTED\x10\x042\xed\x11\n" +
 	"\x06Config\x12J\n" +
 	"\aPublish\x12\x1e.store.v1.ConfigPublishRequest\x1a\x1f.store.v1.ConfigPublishResponse\x12>\n" +
 	"\x03Get\x12\x1a.store.v1.ConfigGetRequest\x1a\x1b.store.v1.ConfigGetResponse\x12A\n" +
@@ -7933,7 +9369,11 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\tStartGray\x12 .store.v1.ConfigStartGrayRequest\x1a\x1c.store.v1.ConfigGrayResponse\x12K\n" +
 	"\vPromoteGray\x12\x1e.store.v1.ConfigEndGrayRequest\x1a\x1c.store.v1.ConfigGrayResponse\x12I\n" +
 	"\tAbortGray\x12\x1e.store.v1.ConfigEndGrayRequest\x1a\x1c.store.v1.ConfigGrayResponse\x12P\n" +
-	"\tListGrays\x12 .store.v1.ConfigListGraysRequest\x1a!.store.v1.ConfigListGraysResponse\x12M\n" +
+	"\tListGrays\x12 .store.v1.ConfigListGraysRequest\x1a!.store.v1.ConfigListGraysResponse\x12Y\n" +
+	"\fListReleases\x12#.store.v1.ConfigListReleasesRequest\x1a$.store.v1.ConfigListReleasesResponse\x12P\n" +
+	"\n" +
+	"GetRelease\x12!.store.v1.ConfigGetReleaseRequest\x1a\x1f.store.v1.ConfigReleaseResponse\x12V\n" +
+	"\rDecideRelease\x12$.store.v1.ConfigDecideReleaseRequest\x1a\x1f.store.v1.ConfigReleaseResponse\x12M\n" +
 	"\bReceipts\x12\x1f.store.v1.ConfigReceiptsRequest\x1a .store.v1.ConfigReceiptsResponse\x12T\n" +
 	"\tSubscribe\x12 .store.v1.ConfigSubscribeRequest\x1a!.store.v1.ConfigSubscribeResponse(\x010\x01\x12V\n" +
 	"\vAcknowledge\x12\".store.v1.ConfigAcknowledgeRequest\x1a#.store.v1.ConfigAcknowledgeResponse\x12P\n" +
@@ -7952,296 +9392,339 @@ func file_store_v1_config_proto_rawDescGZIP() []byte {
 	return file_store_v1_config_proto_rawDescData
 }
 
-var file_store_v1_config_proto_enumTypes = make([]protoimpl.EnumInfo, 6)
-var file_store_v1_config_proto_msgTypes = make([]protoimpl.MessageInfo, 83)
+var file_store_v1_config_proto_enumTypes = make([]protoimpl.EnumInfo, 8)
+var file_store_v1_config_proto_msgTypes = make([]protoimpl.MessageInfo, 96)
 var file_store_v1_config_proto_goTypes = []any{
 	(ConfigType)(0),                    // 0: store.v1.ConfigType
 	(ConfigCause)(0),                   // 1: store.v1.ConfigCause
-	(ConfigChangeKind)(0),              // 2: store.v1.ConfigChangeKind
-	(ConfigCanaryStep_Action)(0),       // 3: store.v1.ConfigCanaryStep.Action
-	(ConfigPlanRequest_Mode)(0),        // 4: store.v1.ConfigPlanRequest.Mode
-	(ConfigPlanItem_Action)(0),         // 5: store.v1.ConfigPlanItem.Action
-	(*ConfigKey)(nil),                  // 6: store.v1.ConfigKey
-	(*ConfigEntry)(nil),                // 7: store.v1.ConfigEntry
-	(*ConfigOrigin)(nil),               // 8: store.v1.ConfigOrigin
-	(*ConfigCanaryStep)(nil),           // 9: store.v1.ConfigCanaryStep
-	(*ConfigReview)(nil),               // 10: store.v1.ConfigReview
-	(*ConfigDraft)(nil),                // 11: store.v1.ConfigDraft
-	(*ConfigPublishRequest)(nil),       // 12: store.v1.ConfigPublishRequest
-	(*ConfigOutcome)(nil),              // 13: store.v1.ConfigOutcome
-	(*ConfigPublishResponse)(nil),      // 14: store.v1.ConfigPublishResponse
-	(*ConfigInstance)(nil),             // 15: store.v1.ConfigInstance
-	(*ConfigGetRequest)(nil),           // 16: store.v1.ConfigGetRequest
-	(*ConfigGetResponse)(nil),          // 17: store.v1.ConfigGetResponse
-	(*ConfigListRequest)(nil),          // 18: store.v1.ConfigListRequest
-	(*ConfigListResponse)(nil),         // 19: store.v1.ConfigListResponse
-	(*ConfigBrowseRequest)(nil),        // 20: store.v1.ConfigBrowseRequest
-	(*ConfigBrowseResponse)(nil),       // 21: store.v1.ConfigBrowseResponse
-	(*ConfigGroupSummary)(nil),         // 22: store.v1.ConfigGroupSummary
-	(*ConfigSummary)(nil),              // 23: store.v1.ConfigSummary
-	(*ConfigReferencesRequest)(nil),    // 24: store.v1.ConfigReferencesRequest
-	(*ConfigReferencesResponse)(nil),   // 25: store.v1.ConfigReferencesResponse
-	(*ConfigReference)(nil),            // 26: store.v1.ConfigReference
-	(*ConfigUser)(nil),                 // 27: store.v1.ConfigUser
-	(*ConfigValidateRequest)(nil),      // 28: store.v1.ConfigValidateRequest
-	(*ConfigValidateResponse)(nil),     // 29: store.v1.ConfigValidateResponse
-	(*ConfigProblem)(nil),              // 30: store.v1.ConfigProblem
-	(*ConfigSearchRequest)(nil),        // 31: store.v1.ConfigSearchRequest
-	(*ConfigSearchResponse)(nil),       // 32: store.v1.ConfigSearchResponse
-	(*ConfigMatch)(nil),                // 33: store.v1.ConfigMatch
-	(*ConfigDeleteRequest)(nil),        // 34: store.v1.ConfigDeleteRequest
-	(*ConfigDeletion)(nil),             // 35: store.v1.ConfigDeletion
-	(*ConfigDeleteResponse)(nil),       // 36: store.v1.ConfigDeleteResponse
-	(*ConfigSource)(nil),               // 37: store.v1.ConfigSource
-	(*ConfigPlanRequest)(nil),          // 38: store.v1.ConfigPlanRequest
-	(*ConfigPlanResponse)(nil),         // 39: store.v1.ConfigPlanResponse
-	(*ConfigPlanItem)(nil),             // 40: store.v1.ConfigPlanItem
-	(*ConfigPlanStep)(nil),             // 41: store.v1.ConfigPlanStep
-	(*ConfigApplyRequest)(nil),         // 42: store.v1.ConfigApplyRequest
-	(*ConfigSchemaChange)(nil),         // 43: store.v1.ConfigSchemaChange
-	(*ConfigApplyResponse)(nil),        // 44: store.v1.ConfigApplyResponse
-	(*ConfigPurgeRequest)(nil),         // 45: store.v1.ConfigPurgeRequest
-	(*ConfigPurgeResponse)(nil),        // 46: store.v1.ConfigPurgeResponse
-	(*ConfigHistoryRequest)(nil),       // 47: store.v1.ConfigHistoryRequest
-	(*ConfigHistoryResponse)(nil),      // 48: store.v1.ConfigHistoryResponse
-	(*ConfigDiffRequest)(nil),          // 49: store.v1.ConfigDiffRequest
-	(*ConfigDiffResponse)(nil),         // 50: store.v1.ConfigDiffResponse
-	(*ConfigRollbackRequest)(nil),      // 51: store.v1.ConfigRollbackRequest
-	(*ConfigRetention)(nil),            // 52: store.v1.ConfigRetention
-	(*ConfigSetRetentionRequest)(nil),  // 53: store.v1.ConfigSetRetentionRequest
-	(*ConfigSetRetentionResponse)(nil), // 54: store.v1.ConfigSetRetentionResponse
-	(*ConfigSchema)(nil),               // 55: store.v1.ConfigSchema
-	(*ConfigViolation)(nil),            // 56: store.v1.ConfigViolation
-	(*ConfigSetSchemaRequest)(nil),     // 57: store.v1.ConfigSetSchemaRequest
-	(*ConfigSetSchemaResponse)(nil),    // 58: store.v1.ConfigSetSchemaResponse
-	(*ConfigDeleteSchemaRequest)(nil),  // 59: store.v1.ConfigDeleteSchemaRequest
-	(*ConfigDeleteSchemaResponse)(nil), // 60: store.v1.ConfigDeleteSchemaResponse
-	(*ConfigListSchemasRequest)(nil),   // 61: store.v1.ConfigListSchemasRequest
-	(*ConfigListSchemasResponse)(nil),  // 62: store.v1.ConfigListSchemasResponse
-	(*ConfigGrayRule)(nil),             // 63: store.v1.ConfigGrayRule
-	(*ConfigGray)(nil),                 // 64: store.v1.ConfigGray
-	(*ConfigStartGrayRequest)(nil),     // 65: store.v1.ConfigStartGrayRequest
-	(*ConfigEndGrayRequest)(nil),       // 66: store.v1.ConfigEndGrayRequest
-	(*ConfigGrayResponse)(nil),         // 67: store.v1.ConfigGrayResponse
-	(*ConfigListGraysRequest)(nil),     // 68: store.v1.ConfigListGraysRequest
-	(*ConfigListGraysResponse)(nil),    // 69: store.v1.ConfigListGraysResponse
-	(*ConfigReceiptsRequest)(nil),      // 70: store.v1.ConfigReceiptsRequest
-	(*ConfigReceiptsResponse)(nil),     // 71: store.v1.ConfigReceiptsResponse
-	(*ConfigReceipt)(nil),              // 72: store.v1.ConfigReceipt
-	(*ConfigSubscribeRequest)(nil),     // 73: store.v1.ConfigSubscribeRequest
-	(*ConfigSubscription)(nil),         // 74: store.v1.ConfigSubscription
-	(*ConfigKnown)(nil),                // 75: store.v1.ConfigKnown
-	(*ConfigAck)(nil),                  // 76: store.v1.ConfigAck
-	(*ConfigAcknowledgeRequest)(nil),   // 77: store.v1.ConfigAcknowledgeRequest
-	(*ConfigAcknowledgeResponse)(nil),  // 78: store.v1.ConfigAcknowledgeResponse
-	(*ConfigRotateKeyRequest)(nil),     // 79: store.v1.ConfigRotateKeyRequest
-	(*ConfigRotateKeyResponse)(nil),    // 80: store.v1.ConfigRotateKeyResponse
-	(*ConfigSubscribeResponse)(nil),    // 81: store.v1.ConfigSubscribeResponse
-	(*ConfigChange)(nil),               // 82: store.v1.ConfigChange
-	(*ConfigUnresolved)(nil),           // 83: store.v1.ConfigUnresolved
-	nil,                                // 84: store.v1.ConfigEntry.LabelsEntry
-	nil,                                // 85: store.v1.ConfigDraft.LabelsEntry
-	nil,                                // 86: store.v1.ConfigInstance.LabelsEntry
-	nil,                                // 87: store.v1.ConfigListRequest.LabelsEntry
-	nil,                                // 88: store.v1.ConfigGrayRule.LabelsEntry
-	(*OperationId)(nil),                // 89: store.v1.OperationId
-	(*ResponseHeader)(nil),             // 90: store.v1.ResponseHeader
-	(*ReadOptions)(nil),                // 91: store.v1.ReadOptions
+	(ConfigHealth)(0),                  // 2: store.v1.ConfigHealth
+	(ConfigChangeKind)(0),              // 3: store.v1.ConfigChangeKind
+	(ConfigCanaryStep_Action)(0),       // 4: store.v1.ConfigCanaryStep.Action
+	(ConfigPlanRequest_Mode)(0),        // 5: store.v1.ConfigPlanRequest.Mode
+	(ConfigPlanItem_Action)(0),         // 6: store.v1.ConfigPlanItem.Action
+	(ConfigRelease_State)(0),           // 7: store.v1.ConfigRelease.State
+	(*ConfigKey)(nil),                  // 8: store.v1.ConfigKey
+	(*ConfigEntry)(nil),                // 9: store.v1.ConfigEntry
+	(*ConfigOrigin)(nil),               // 10: store.v1.ConfigOrigin
+	(*ConfigCanaryStep)(nil),           // 11: store.v1.ConfigCanaryStep
+	(*ConfigReview)(nil),               // 12: store.v1.ConfigReview
+	(*ConfigDraft)(nil),                // 13: store.v1.ConfigDraft
+	(*ConfigPublishRequest)(nil),       // 14: store.v1.ConfigPublishRequest
+	(*ConfigOutcome)(nil),              // 15: store.v1.ConfigOutcome
+	(*ConfigPublishResponse)(nil),      // 16: store.v1.ConfigPublishResponse
+	(*ConfigInstance)(nil),             // 17: store.v1.ConfigInstance
+	(*ConfigGetRequest)(nil),           // 18: store.v1.ConfigGetRequest
+	(*ConfigGetResponse)(nil),          // 19: store.v1.ConfigGetResponse
+	(*ConfigListRequest)(nil),          // 20: store.v1.ConfigListRequest
+	(*ConfigListResponse)(nil),         // 21: store.v1.ConfigListResponse
+	(*ConfigBrowseRequest)(nil),        // 22: store.v1.ConfigBrowseRequest
+	(*ConfigBrowseResponse)(nil),       // 23: store.v1.ConfigBrowseResponse
+	(*ConfigGroupSummary)(nil),         // 24: store.v1.ConfigGroupSummary
+	(*ConfigSummary)(nil),              // 25: store.v1.ConfigSummary
+	(*ConfigReferencesRequest)(nil),    // 26: store.v1.ConfigReferencesRequest
+	(*ConfigReferencesResponse)(nil),   // 27: store.v1.ConfigReferencesResponse
+	(*ConfigReference)(nil),            // 28: store.v1.ConfigReference
+	(*ConfigUser)(nil),                 // 29: store.v1.ConfigUser
+	(*ConfigValidateRequest)(nil),      // 30: store.v1.ConfigValidateRequest
+	(*ConfigValidateResponse)(nil),     // 31: store.v1.ConfigValidateResponse
+	(*ConfigProblem)(nil),              // 32: store.v1.ConfigProblem
+	(*ConfigSearchRequest)(nil),        // 33: store.v1.ConfigSearchRequest
+	(*ConfigSearchResponse)(nil),       // 34: store.v1.ConfigSearchResponse
+	(*ConfigMatch)(nil),                // 35: store.v1.ConfigMatch
+	(*ConfigDeleteRequest)(nil),        // 36: store.v1.ConfigDeleteRequest
+	(*ConfigDeletion)(nil),             // 37: store.v1.ConfigDeletion
+	(*ConfigDeleteResponse)(nil),       // 38: store.v1.ConfigDeleteResponse
+	(*ConfigSource)(nil),               // 39: store.v1.ConfigSource
+	(*ConfigPlanRequest)(nil),          // 40: store.v1.ConfigPlanRequest
+	(*ConfigPlanResponse)(nil),         // 41: store.v1.ConfigPlanResponse
+	(*ConfigPlanItem)(nil),             // 42: store.v1.ConfigPlanItem
+	(*ConfigPlanStep)(nil),             // 43: store.v1.ConfigPlanStep
+	(*ConfigApplyRequest)(nil),         // 44: store.v1.ConfigApplyRequest
+	(*ConfigRestoration)(nil),          // 45: store.v1.ConfigRestoration
+	(*ConfigSchemaChange)(nil),         // 46: store.v1.ConfigSchemaChange
+	(*ConfigApplyResponse)(nil),        // 47: store.v1.ConfigApplyResponse
+	(*ConfigStages)(nil),               // 48: store.v1.ConfigStages
+	(*ConfigStage)(nil),                // 49: store.v1.ConfigStage
+	(*ConfigReleaseStep)(nil),          // 50: store.v1.ConfigReleaseStep
+	(*ConfigRelease)(nil),              // 51: store.v1.ConfigRelease
+	(*ConfigReleaseInstance)(nil),      // 52: store.v1.ConfigReleaseInstance
+	(*ConfigRegionRelease)(nil),        // 53: store.v1.ConfigRegionRelease
+	(*ConfigReleaseChange)(nil),        // 54: store.v1.ConfigReleaseChange
+	(*ConfigListReleasesRequest)(nil),  // 55: store.v1.ConfigListReleasesRequest
+	(*ConfigListReleasesResponse)(nil), // 56: store.v1.ConfigListReleasesResponse
+	(*ConfigGetReleaseRequest)(nil),    // 57: store.v1.ConfigGetReleaseRequest
+	(*ConfigDecideReleaseRequest)(nil), // 58: store.v1.ConfigDecideReleaseRequest
+	(*ConfigReleaseResponse)(nil),      // 59: store.v1.ConfigReleaseResponse
+	(*ConfigPurgeRequest)(nil),         // 60: store.v1.ConfigPurgeRequest
+	(*ConfigPurgeResponse)(nil),        // 61: store.v1.ConfigPurgeResponse
+	(*ConfigHistoryRequest)(nil),       // 62: store.v1.ConfigHistoryRequest
+	(*ConfigHistoryResponse)(nil),      // 63: store.v1.ConfigHistoryResponse
+	(*ConfigDiffRequest)(nil),          // 64: store.v1.ConfigDiffRequest
+	(*ConfigDiffResponse)(nil),         // 65: store.v1.ConfigDiffResponse
+	(*ConfigRollbackRequest)(nil),      // 66: store.v1.ConfigRollbackRequest
+	(*ConfigRetention)(nil),            // 67: store.v1.ConfigRetention
+	(*ConfigSetRetentionRequest)(nil),  // 68: store.v1.ConfigSetRetentionRequest
+	(*ConfigSetRetentionResponse)(nil), // 69: store.v1.ConfigSetRetentionResponse
+	(*ConfigSchema)(nil),               // 70: store.v1.ConfigSchema
+	(*ConfigViolation)(nil),            // 71: store.v1.ConfigViolation
+	(*ConfigSetSchemaRequest)(nil),     // 72: store.v1.ConfigSetSchemaRequest
+	(*ConfigSetSchemaResponse)(nil),    // 73: store.v1.ConfigSetSchemaResponse
+	(*ConfigDeleteSchemaRequest)(nil),  // 74: store.v1.ConfigDeleteSchemaRequest
+	(*ConfigDeleteSchemaResponse)(nil), // 75: store.v1.ConfigDeleteSchemaResponse
+	(*ConfigListSchemasRequest)(nil),   // 76: store.v1.ConfigListSchemasRequest
+	(*ConfigListSchemasResponse)(nil),  // 77: store.v1.ConfigListSchemasResponse
+	(*ConfigGrayRule)(nil),             // 78: store.v1.ConfigGrayRule
+	(*ConfigGray)(nil),                 // 79: store.v1.ConfigGray
+	(*ConfigStartGrayRequest)(nil),     // 80: store.v1.ConfigStartGrayRequest
+	(*ConfigEndGrayRequest)(nil),       // 81: store.v1.ConfigEndGrayRequest
+	(*ConfigGrayResponse)(nil),         // 82: store.v1.ConfigGrayResponse
+	(*ConfigListGraysRequest)(nil),     // 83: store.v1.ConfigListGraysRequest
+	(*ConfigListGraysResponse)(nil),    // 84: store.v1.ConfigListGraysResponse
+	(*ConfigReceiptsRequest)(nil),      // 85: store.v1.ConfigReceiptsRequest
+	(*ConfigReceiptsResponse)(nil),     // 86: store.v1.ConfigReceiptsResponse
+	(*ConfigReceipt)(nil),              // 87: store.v1.ConfigReceipt
+	(*ConfigSubscribeRequest)(nil),     // 88: store.v1.ConfigSubscribeRequest
+	(*ConfigSubscription)(nil),         // 89: store.v1.ConfigSubscription
+	(*ConfigKnown)(nil),                // 90: store.v1.ConfigKnown
+	(*ConfigAck)(nil),                  // 91: store.v1.ConfigAck
+	(*ConfigAcknowledgeRequest)(nil),   // 92: store.v1.ConfigAcknowledgeRequest
+	(*ConfigAcknowledgeResponse)(nil),  // 93: store.v1.ConfigAcknowledgeResponse
+	(*ConfigRotateKeyRequest)(nil),     // 94: store.v1.ConfigRotateKeyRequest
+	(*ConfigRotateKeyResponse)(nil),    // 95: store.v1.ConfigRotateKeyResponse
+	(*ConfigSubscribeResponse)(nil),    // 96: store.v1.ConfigSubscribeResponse
+	(*ConfigChange)(nil),               // 97: store.v1.ConfigChange
+	(*ConfigUnresolved)(nil),           // 98: store.v1.ConfigUnresolved
+	nil,                                // 99: store.v1.ConfigEntry.LabelsEntry
+	nil,                                // 100: store.v1.ConfigDraft.LabelsEntry
+	nil,                                // 101: store.v1.ConfigInstance.LabelsEntry
+	nil,                                // 102: store.v1.ConfigListRequest.LabelsEntry
+	nil,                                // 103: store.v1.ConfigGrayRule.LabelsEntry
+	(*OperationId)(nil),                // 104: store.v1.OperationId
+	(*ResponseHeader)(nil),             // 105: store.v1.ResponseHeader
+	(*ReadOptions)(nil),                // 106: store.v1.ReadOptions
 }
 var file_store_v1_config_proto_depIdxs = []int32{
-	6,   // 0: store.v1.ConfigEntry.key:type_name -> store.v1.ConfigKey
+	8,   // 0: store.v1.ConfigEntry.key:type_name -> store.v1.ConfigKey
 	0,   // 1: store.v1.ConfigEntry.type:type_name -> store.v1.ConfigType
-	84,  // 2: store.v1.ConfigEntry.labels:type_name -> store.v1.ConfigEntry.LabelsEntry
+	99,  // 2: store.v1.ConfigEntry.labels:type_name -> store.v1.ConfigEntry.LabelsEntry
 	1,   // 3: store.v1.ConfigEntry.cause:type_name -> store.v1.ConfigCause
-	9,   // 4: store.v1.ConfigEntry.canary_steps:type_name -> store.v1.ConfigCanaryStep
+	11,  // 4: store.v1.ConfigEntry.canary_steps:type_name -> store.v1.ConfigCanaryStep
 	0,   // 5: store.v1.ConfigEntry.text_type:type_name -> store.v1.ConfigType
 	0,   // 6: store.v1.ConfigEntry.guessed_type:type_name -> store.v1.ConfigType
-	10,  // 7: store.v1.ConfigEntry.review:type_name -> store.v1.ConfigReview
-	8,   // 8: store.v1.ConfigEntry.origin:type_name -> store.v1.ConfigOrigin
-	3,   // 9: store.v1.ConfigCanaryStep.action:type_name -> store.v1.ConfigCanaryStep.Action
-	10,  // 10: store.v1.ConfigCanaryStep.review:type_name -> store.v1.ConfigReview
-	6,   // 11: store.v1.ConfigDraft.key:type_name -> store.v1.ConfigKey
-	0,   // 12: store.v1.ConfigDraft.type:type_name -> store.v1.ConfigType
-	85,  // 13: store.v1.ConfigDraft.labels:type_name -> store.v1.ConfigDraft.LabelsEntry
-	0,   // 14: store.v1.ConfigDraft.guessed_type:type_name -> store.v1.ConfigType
-	0,   // 15: store.v1.ConfigDraft.secret_type:type_name -> store.v1.ConfigType
-	89,  // 16: store.v1.ConfigPublishRequest.operation:type_name -> store.v1.OperationId
-	11,  // 17: store.v1.ConfigPublishRequest.drafts:type_name -> store.v1.ConfigDraft
-	55,  // 18: store.v1.ConfigPublishRequest.assumed_schemas:type_name -> store.v1.ConfigSchema
-	6,   // 19: store.v1.ConfigOutcome.key:type_name -> store.v1.ConfigKey
-	90,  // 20: store.v1.ConfigPublishResponse.header:type_name -> store.v1.ResponseHeader
-	13,  // 21: store.v1.ConfigPublishResponse.outcomes:type_name -> store.v1.ConfigOutcome
-	86,  // 22: store.v1.ConfigInstance.labels:type_name -> store.v1.ConfigInstance.LabelsEntry
-	91,  // 23: store.v1.ConfigGetRequest.read:type_name -> store.v1.ReadOptions
-	6,   // 24: store.v1.ConfigGetRequest.key:type_name -> store.v1.ConfigKey
-	15,  // 25: store.v1.ConfigGetRequest.seen_by:type_name -> store.v1.ConfigInstance
-	90,  // 26: store.v1.ConfigGetResponse.header:type_name -> store.v1.ResponseHeader
-	7,   // 27: store.v1.ConfigGetResponse.entry:type_name -> store.v1.ConfigEntry
-	91,  // 28: store.v1.ConfigListRequest.read:type_name -> store.v1.ReadOptions
-	87,  // 29: store.v1.ConfigListRequest.labels:type_name -> store.v1.ConfigListRequest.LabelsEntry
-	6,   // 30: store.v1.ConfigListRequest.after:type_name -> store.v1.ConfigKey
-	90,  // 31: store.v1.ConfigListResponse.header:type_name -> store.v1.ResponseHeader
-	7,   // 32: store.v1.ConfigListResponse.entries:type_name -> store.v1.ConfigEntry
-	91,  // 33: store.v1.ConfigBrowseRequest.read:type_name -> store.v1.ReadOptions
-	6,   // 34: store.v1.ConfigBrowseRequest.after:type_name -> store.v1.ConfigKey
-	90,  // 35: store.v1.ConfigBrowseResponse.header:type_name -> store.v1.ResponseHeader
-	22,  // 36: store.v1.ConfigBrowseResponse.groups:type_name -> store.v1.ConfigGroupSummary
-	23,  // 37: store.v1.ConfigBrowseResponse.entries:type_name -> store.v1.ConfigSummary
-	7,   // 38: store.v1.ConfigSummary.entry:type_name -> store.v1.ConfigEntry
-	91,  // 39: store.v1.ConfigReferencesRequest.read:type_name -> store.v1.ReadOptions
-	6,   // 40: store.v1.ConfigReferencesRequest.key:type_name -> store.v1.ConfigKey
-	90,  // 41: store.v1.ConfigReferencesResponse.header:type_name -> store.v1.ResponseHeader
-	26,  // 42: store.v1.ConfigReferencesResponse.uses:type_name -> store.v1.ConfigReference
-	27,  // 43: store.v1.ConfigReferencesResponse.used_by:type_name -> store.v1.ConfigUser
-	6,   // 44: store.v1.ConfigUser.key:type_name -> store.v1.ConfigKey
-	6,   // 45: store.v1.ConfigValidateRequest.key:type_name -> store.v1.ConfigKey
-	0,   // 46: store.v1.ConfigValidateRequest.type:type_name -> store.v1.ConfigType
-	90,  // 47: store.v1.ConfigValidateResponse.header:type_name -> store.v1.ResponseHeader
-	30,  // 48: store.v1.ConfigValidateResponse.problems:type_name -> store.v1.ConfigProblem
-	91,  // 49: store.v1.ConfigSearchRequest.read:type_name -> store.v1.ReadOptions
-	6,   // 50: store.v1.ConfigSearchRequest.after:type_name -> store.v1.ConfigKey
-	90,  // 51: store.v1.ConfigSearchResponse.header:type_name -> store.v1.ResponseHeader
-	33,  // 52: store.v1.ConfigSearchResponse.matches:type_name -> store.v1.ConfigMatch
-	6,   // 53: store.v1.ConfigSearchResponse.last:type_name -> store.v1.ConfigKey
-	6,   // 54: store.v1.ConfigMatch.key:type_name -> store.v1.ConfigKey
-	89,  // 55: store.v1.ConfigDeleteRequest.operation:type_name -> store.v1.OperationId
-	35,  // 56: store.v1.ConfigDeleteRequest.deletions:type_name -> store.v1.ConfigDeletion
-	6,   // 57: store.v1.ConfigDeletion.key:type_name -> store.v1.ConfigKey
-	90,  // 58: store.v1.ConfigDeleteResponse.header:type_name -> store.v1.ResponseHeader
-	13,  // 59: store.v1.ConfigDeleteResponse.outcomes:type_name -> store.v1.ConfigOutcome
-	11,  // 60: store.v1.ConfigSource.drafts:type_name -> store.v1.ConfigDraft
-	11,  // 61: store.v1.ConfigSource.withheld:type_name -> store.v1.ConfigDraft
-	55,  // 62: store.v1.ConfigSource.schemas:type_name -> store.v1.ConfigSchema
-	6,   // 63: store.v1.ConfigSource.selected_entries:type_name -> store.v1.ConfigKey
-	6,   // 64: store.v1.ConfigSource.named_secrets:type_name -> store.v1.ConfigKey
-	37,  // 65: store.v1.ConfigPlanRequest.source:type_name -> store.v1.ConfigSource
-	4,   // 66: store.v1.ConfigPlanRequest.mode:type_name -> store.v1.ConfigPlanRequest.Mode
-	90,  // 67: store.v1.ConfigPlanResponse.header:type_name -> store.v1.ResponseHeader
-	40,  // 68: store.v1.ConfigPlanResponse.items:type_name -> store.v1.ConfigPlanItem
-	41,  // 69: store.v1.ConfigPlanResponse.steps:type_name -> store.v1.ConfigPlanStep
-	6,   // 70: store.v1.ConfigPlanItem.key:type_name -> store.v1.ConfigKey
-	5,   // 71: store.v1.ConfigPlanItem.action:type_name -> store.v1.ConfigPlanItem.Action
-	11,  // 72: store.v1.ConfigPlanItem.draft:type_name -> store.v1.ConfigDraft
-	89,  // 73: store.v1.ConfigApplyRequest.operation:type_name -> store.v1.OperationId
-	11,  // 74: store.v1.ConfigApplyRequest.drafts:type_name -> store.v1.ConfigDraft
-	35,  // 75: store.v1.ConfigApplyRequest.deletions:type_name -> store.v1.ConfigDeletion
-	43,  // 76: store.v1.ConfigApplyRequest.schemas:type_name -> store.v1.ConfigSchemaChange
-	90,  // 77: store.v1.ConfigApplyResponse.header:type_name -> store.v1.ResponseHeader
-	13,  // 78: store.v1.ConfigApplyResponse.outcomes:type_name -> store.v1.ConfigOutcome
-	89,  // 79: store.v1.ConfigPurgeRequest.operation:type_name -> store.v1.OperationId
-	6,   // 80: store.v1.ConfigPurgeRequest.key:type_name -> store.v1.ConfigKey
-	90,  // 81: store.v1.ConfigPurgeResponse.header:type_name -> store.v1.ResponseHeader
-	91,  // 82: store.v1.ConfigHistoryRequest.read:type_name -> store.v1.ReadOptions
-	6,   // 83: store.v1.ConfigHistoryRequest.key:type_name -> store.v1.ConfigKey
-	90,  // 84: store.v1.ConfigHistoryResponse.header:type_name -> store.v1.ResponseHeader
-	7,   // 85: store.v1.ConfigHistoryResponse.versions:type_name -> store.v1.ConfigEntry
-	64,  // 86: store.v1.ConfigHistoryResponse.gray:type_name -> store.v1.ConfigGray
-	91,  // 87: store.v1.ConfigDiffRequest.read:type_name -> store.v1.ReadOptions
-	6,   // 88: store.v1.ConfigDiffRequest.key:type_name -> store.v1.ConfigKey
-	90,  // 89: store.v1.ConfigDiffResponse.header:type_name -> store.v1.ResponseHeader
-	89,  // 90: store.v1.ConfigRollbackRequest.operation:type_name -> store.v1.OperationId
-	6,   // 91: store.v1.ConfigRollbackRequest.key:type_name -> store.v1.ConfigKey
-	89,  // 92: store.v1.ConfigSetRetentionRequest.operation:type_name -> store.v1.OperationId
-	52,  // 93: store.v1.ConfigSetRetentionRequest.retention:type_name -> store.v1.ConfigRetention
-	90,  // 94: store.v1.ConfigSetRetentionResponse.header:type_name -> store.v1.ResponseHeader
-	6,   // 95: store.v1.ConfigViolation.key:type_name -> store.v1.ConfigKey
-	89,  // 96: store.v1.ConfigSetSchemaRequest.operation:type_name -> store.v1.OperationId
-	90,  // 97: store.v1.ConfigSetSchemaResponse.header:type_name -> store.v1.ResponseHeader
-	56,  // 98: store.v1.ConfigSetSchemaResponse.violations:type_name -> store.v1.ConfigViolation
-	89,  // 99: store.v1.ConfigDeleteSchemaRequest.operation:type_name -> store.v1.OperationId
-	90,  // 100: store.v1.ConfigDeleteSchemaResponse.header:type_name -> store.v1.ResponseHeader
-	91,  // 101: store.v1.ConfigListSchemasRequest.read:type_name -> store.v1.ReadOptions
-	90,  // 102: store.v1.ConfigListSchemasResponse.header:type_name -> store.v1.ResponseHeader
-	55,  // 103: store.v1.ConfigListSchemasResponse.schemas:type_name -> store.v1.ConfigSchema
-	88,  // 104: store.v1.ConfigGrayRule.labels:type_name -> store.v1.ConfigGrayRule.LabelsEntry
-	6,   // 105: store.v1.ConfigGray.key:type_name -> store.v1.ConfigKey
-	63,  // 106: store.v1.ConfigGray.rule:type_name -> store.v1.ConfigGrayRule
-	89,  // 107: store.v1.ConfigStartGrayRequest.operation:type_name -> store.v1.OperationId
-	11,  // 108: store.v1.ConfigStartGrayRequest.draft:type_name -> store.v1.ConfigDraft
-	6,   // 109: store.v1.ConfigStartGrayRequest.key:type_name -> store.v1.ConfigKey
-	63,  // 110: store.v1.ConfigStartGrayRequest.rule:type_name -> store.v1.ConfigGrayRule
-	89,  // 111: store.v1.ConfigEndGrayRequest.operation:type_name -> store.v1.OperationId
-	6,   // 112: store.v1.ConfigEndGrayRequest.key:type_name -> store.v1.ConfigKey
-	90,  // 113: store.v1.ConfigGrayResponse.header:type_name -> store.v1.ResponseHeader
-	91,  // 114: store.v1.ConfigListGraysRequest.read:type_name -> store.v1.ReadOptions
-	90,  // 115: store.v1.ConfigListGraysResponse.header:type_name -> store.v1.ResponseHeader
-	64,  // 116: store.v1.ConfigListGraysResponse.grays:type_name -> store.v1.ConfigGray
-	6,   // 117: store.v1.ConfigReceiptsRequest.key:type_name -> store.v1.ConfigKey
-	90,  // 118: store.v1.ConfigReceiptsResponse.header:type_name -> store.v1.ResponseHeader
-	72,  // 119: store.v1.ConfigReceiptsResponse.receipts:type_name -> store.v1.ConfigReceipt
-	15,  // 120: store.v1.ConfigReceipt.instance:type_name -> store.v1.ConfigInstance
-	74,  // 121: store.v1.ConfigSubscribeRequest.start:type_name -> store.v1.ConfigSubscription
-	76,  // 122: store.v1.ConfigSubscribeRequest.ack:type_name -> store.v1.ConfigAck
-	15,  // 123: store.v1.ConfigSubscription.instance:type_name -> store.v1.ConfigInstance
-	6,   // 124: store.v1.ConfigSubscription.entries:type_name -> store.v1.ConfigKey
-	75,  // 125: store.v1.ConfigSubscription.known:type_name -> store.v1.ConfigKnown
-	6,   // 126: store.v1.ConfigKnown.key:type_name -> store.v1.ConfigKey
-	6,   // 127: store.v1.ConfigAck.key:type_name -> store.v1.ConfigKey
-	76,  // 128: store.v1.ConfigAcknowledgeRequest.ack:type_name -> store.v1.ConfigAck
-	90,  // 129: store.v1.ConfigAcknowledgeResponse.header:type_name -> store.v1.ResponseHeader
-	90,  // 130: store.v1.ConfigRotateKeyResponse.header:type_name -> store.v1.ResponseHeader
-	90,  // 131: store.v1.ConfigSubscribeResponse.header:type_name -> store.v1.ResponseHeader
-	82,  // 132: store.v1.ConfigSubscribeResponse.changes:type_name -> store.v1.ConfigChange
-	7,   // 133: store.v1.ConfigChange.entry:type_name -> store.v1.ConfigEntry
-	2,   // 134: store.v1.ConfigChange.kind:type_name -> store.v1.ConfigChangeKind
-	83,  // 135: store.v1.ConfigChange.unresolved:type_name -> store.v1.ConfigUnresolved
-	12,  // 136: store.v1.Config.Publish:input_type -> store.v1.ConfigPublishRequest
-	16,  // 137: store.v1.Config.Get:input_type -> store.v1.ConfigGetRequest
-	18,  // 138: store.v1.Config.List:input_type -> store.v1.ConfigListRequest
-	20,  // 139: store.v1.Config.Browse:input_type -> store.v1.ConfigBrowseRequest
-	28,  // 140: store.v1.Config.Validate:input_type -> store.v1.ConfigValidateRequest
-	24,  // 141: store.v1.Config.References:input_type -> store.v1.ConfigReferencesRequest
-	31,  // 142: store.v1.Config.Search:input_type -> store.v1.ConfigSearchRequest
-	34,  // 143: store.v1.Config.Delete:input_type -> store.v1.ConfigDeleteRequest
-	45,  // 144: store.v1.Config.Purge:input_type -> store.v1.ConfigPurgeRequest
-	47,  // 145: store.v1.Config.History:input_type -> store.v1.ConfigHistoryRequest
-	49,  // 146: store.v1.Config.Diff:input_type -> store.v1.ConfigDiffRequest
-	51,  // 147: store.v1.Config.Rollback:input_type -> store.v1.ConfigRollbackRequest
-	53,  // 148: store.v1.Config.SetRetention:input_type -> store.v1.ConfigSetRetentionRequest
-	38,  // 149: store.v1.Config.Plan:input_type -> store.v1.ConfigPlanRequest
-	42,  // 150: store.v1.Config.Apply:input_type -> store.v1.ConfigApplyRequest
-	57,  // 151: store.v1.Config.SetSchema:input_type -> store.v1.ConfigSetSchemaRequest
-	59,  // 152: store.v1.Config.DeleteSchema:input_type -> store.v1.ConfigDeleteSchemaRequest
-	61,  // 153: store.v1.Config.ListSchemas:input_type -> store.v1.ConfigListSchemasRequest
-	65,  // 154: store.v1.Config.StartGray:input_type -> store.v1.ConfigStartGrayRequest
-	66,  // 155: store.v1.Config.PromoteGray:input_type -> store.v1.ConfigEndGrayRequest
-	66,  // 156: store.v1.Config.AbortGray:input_type -> store.v1.ConfigEndGrayRequest
-	68,  // 157: store.v1.Config.ListGrays:input_type -> store.v1.ConfigListGraysRequest
-	70,  // 158: store.v1.Config.Receipts:input_type -> store.v1.ConfigReceiptsRequest
-	73,  // 159: store.v1.Config.Subscribe:input_type -> store.v1.ConfigSubscribeRequest
-	77,  // 160: store.v1.Config.Acknowledge:input_type -> store.v1.ConfigAcknowledgeRequest
-	79,  // 161: store.v1.Config.RotateKey:input_type -> store.v1.ConfigRotateKeyRequest
-	14,  // 162: store.v1.Config.Publish:output_type -> store.v1.ConfigPublishResponse
-	17,  // 163: store.v1.Config.Get:output_type -> store.v1.ConfigGetResponse
-	19,  // 164: store.v1.Config.List:output_type -> store.v1.ConfigListResponse
-	21,  // 165: store.v1.Config.Browse:output_type -> store.v1.ConfigBrowseResponse
-	29,  // 166: store.v1.Config.Validate:output_type -> store.v1.ConfigValidateResponse
-	25,  // 167: store.v1.Config.References:output_type -> store.v1.ConfigReferencesResponse
-	32,  // 168: store.v1.Config.Search:output_type -> store.v1.ConfigSearchResponse
-	36,  // 169: store.v1.Config.Delete:output_type -> store.v1.ConfigDeleteResponse
-	46,  // 170: store.v1.Config.Purge:output_type -> store.v1.ConfigPurgeResponse
-	48,  // 171: store.v1.Config.History:output_type -> store.v1.ConfigHistoryResponse
-	50,  // 172: store.v1.Config.Diff:output_type -> store.v1.ConfigDiffResponse
-	14,  // 173: store.v1.Config.Rollback:output_type -> store.v1.ConfigPublishResponse
-	54,  // 174: store.v1.Config.SetRetention:output_type -> store.v1.ConfigSetRetentionResponse
-	39,  // 175: store.v1.Config.Plan:output_type -> store.v1.ConfigPlanResponse
-	44,  // 176: store.v1.Config.Apply:output_type -> store.v1.ConfigApplyResponse
-	58,  // 177: store.v1.Config.SetSchema:output_type -> store.v1.ConfigSetSchemaResponse
-	60,  // 178: store.v1.Config.DeleteSchema:output_type -> store.v1.ConfigDeleteSchemaResponse
-	62,  // 179: store.v1.Config.ListSchemas:output_type -> store.v1.ConfigListSchemasResponse
-	67,  // 180: store.v1.Config.StartGray:output_type -> store.v1.ConfigGrayResponse
-	67,  // 181: store.v1.Config.PromoteGray:output_type -> store.v1.ConfigGrayResponse
-	67,  // 182: store.v1.Config.AbortGray:output_type -> store.v1.ConfigGrayResponse
-	69,  // 183: store.v1.Config.ListGrays:output_type -> store.v1.ConfigListGraysResponse
-	71,  // 184: store.v1.Config.Receipts:output_type -> store.v1.ConfigReceiptsResponse
-	81,  // 185: store.v1.Config.Subscribe:output_type -> store.v1.ConfigSubscribeResponse
-	78,  // 186: store.v1.Config.Acknowledge:output_type -> store.v1.ConfigAcknowledgeResponse
-	80,  // 187: store.v1.Config.RotateKey:output_type -> store.v1.ConfigRotateKeyResponse
-	162, // [162:188] is the sub-list for method output_type
-	136, // [136:162] is the sub-list for method input_type
-	136, // [136:136] is the sub-list for extension type_name
-	136, // [136:136] is the sub-list for extension extendee
-	0,   // [0:136] is the sub-list for field type_name
+	12,  // 7: store.v1.ConfigEntry.review:type_name -> store.v1.ConfigReview
+	10,  // 8: store.v1.ConfigEntry.origin:type_name -> store.v1.ConfigOrigin
+	48,  // 9: store.v1.ConfigEntry.stages:type_name -> store.v1.ConfigStages
+	4,   // 10: store.v1.ConfigCanaryStep.action:type_name -> store.v1.ConfigCanaryStep.Action
+	12,  // 11: store.v1.ConfigCanaryStep.review:type_name -> store.v1.ConfigReview
+	8,   // 12: store.v1.ConfigDraft.key:type_name -> store.v1.ConfigKey
+	0,   // 13: store.v1.ConfigDraft.type:type_name -> store.v1.ConfigType
+	100, // 14: store.v1.ConfigDraft.labels:type_name -> store.v1.ConfigDraft.LabelsEntry
+	0,   // 15: store.v1.ConfigDraft.guessed_type:type_name -> store.v1.ConfigType
+	0,   // 16: store.v1.ConfigDraft.secret_type:type_name -> store.v1.ConfigType
+	104, // 17: store.v1.ConfigPublishRequest.operation:type_name -> store.v1.OperationId
+	13,  // 18: store.v1.ConfigPublishRequest.drafts:type_name -> store.v1.ConfigDraft
+	70,  // 19: store.v1.ConfigPublishRequest.assumed_schemas:type_name -> store.v1.ConfigSchema
+	8,   // 20: store.v1.ConfigOutcome.key:type_name -> store.v1.ConfigKey
+	105, // 21: store.v1.ConfigPublishResponse.header:type_name -> store.v1.ResponseHeader
+	15,  // 22: store.v1.ConfigPublishResponse.outcomes:type_name -> store.v1.ConfigOutcome
+	101, // 23: store.v1.ConfigInstance.labels:type_name -> store.v1.ConfigInstance.LabelsEntry
+	106, // 24: store.v1.ConfigGetRequest.read:type_name -> store.v1.ReadOptions
+	8,   // 25: store.v1.ConfigGetRequest.key:type_name -> store.v1.ConfigKey
+	17,  // 26: store.v1.ConfigGetRequest.seen_by:type_name -> store.v1.ConfigInstance
+	105, // 27: store.v1.ConfigGetResponse.header:type_name -> store.v1.ResponseHeader
+	9,   // 28: store.v1.ConfigGetResponse.entry:type_name -> store.v1.ConfigEntry
+	106, // 29: store.v1.ConfigListRequest.read:type_name -> store.v1.ReadOptions
+	102, // 30: store.v1.ConfigListRequest.labels:type_name -> store.v1.ConfigListRequest.LabelsEntry
+	8,   // 31: store.v1.ConfigListRequest.after:type_name -> store.v1.ConfigKey
+	105, // 32: store.v1.ConfigListResponse.header:type_name -> store.v1.ResponseHeader
+	9,   // 33: store.v1.ConfigListResponse.entries:type_name -> store.v1.ConfigEntry
+	106, // 34: store.v1.ConfigBrowseRequest.read:type_name -> store.v1.ReadOptions
+	8,   // 35: store.v1.ConfigBrowseRequest.after:type_name -> store.v1.ConfigKey
+	105, // 36: store.v1.ConfigBrowseResponse.header:type_name -> store.v1.ResponseHeader
+	24,  // 37: store.v1.ConfigBrowseResponse.groups:type_name -> store.v1.ConfigGroupSummary
+	25,  // 38: store.v1.ConfigBrowseResponse.entries:type_name -> store.v1.ConfigSummary
+	9,   // 39: store.v1.ConfigSummary.entry:type_name -> store.v1.ConfigEntry
+	106, // 40: store.v1.ConfigReferencesRequest.read:type_name -> store.v1.ReadOptions
+	8,   // 41: store.v1.ConfigReferencesRequest.key:type_name -> store.v1.ConfigKey
+	105, // 42: store.v1.ConfigReferencesResponse.header:type_name -> store.v1.ResponseHeader
+	28,  // 43: store.v1.ConfigReferencesResponse.uses:type_name -> store.v1.ConfigReference
+	29,  // 44: store.v1.ConfigReferencesResponse.used_by:type_name -> store.v1.ConfigUser
+	8,   // 45: store.v1.ConfigUser.key:type_name -> store.v1.ConfigKey
+	8,   // 46: store.v1.ConfigValidateRequest.key:type_name -> store.v1.ConfigKey
+	0,   // 47: store.v1.ConfigValidateRequest.type:type_name -> store.v1.ConfigType
+	105, // 48: store.v1.ConfigValidateResponse.header:type_name -> store.v1.ResponseHeader
+	32,  // 49: store.v1.ConfigValidateResponse.problems:type_name -> store.v1.ConfigProblem
+	106, // 50: store.v1.ConfigSearchRequest.read:type_name -> store.v1.ReadOptions
+	8,   // 51: store.v1.ConfigSearchRequest.after:type_name -> store.v1.ConfigKey
+	105, // 52: store.v1.ConfigSearchResponse.header:type_name -> store.v1.ResponseHeader
+	35,  // 53: store.v1.ConfigSearchResponse.matches:type_name -> store.v1.ConfigMatch
+	8,   // 54: store.v1.ConfigSearchResponse.last:type_name -> store.v1.ConfigKey
+	8,   // 55: store.v1.ConfigMatch.key:type_name -> store.v1.ConfigKey
+	104, // 56: store.v1.ConfigDeleteRequest.operation:type_name -> store.v1.OperationId
+	37,  // 57: store.v1.ConfigDeleteRequest.deletions:type_name -> store.v1.ConfigDeletion
+	8,   // 58: store.v1.ConfigDeletion.key:type_name -> store.v1.ConfigKey
+	105, // 59: store.v1.ConfigDeleteResponse.header:type_name -> store.v1.ResponseHeader
+	15,  // 60: store.v1.ConfigDeleteResponse.outcomes:type_name -> store.v1.ConfigOutcome
+	13,  // 61: store.v1.ConfigSource.drafts:type_name -> store.v1.ConfigDraft
+	13,  // 62: store.v1.ConfigSource.withheld:type_name -> store.v1.ConfigDraft
+	70,  // 63: store.v1.ConfigSource.schemas:type_name -> store.v1.ConfigSchema
+	8,   // 64: store.v1.ConfigSource.selected_entries:type_name -> store.v1.ConfigKey
+	8,   // 65: store.v1.ConfigSource.named_secrets:type_name -> store.v1.ConfigKey
+	39,  // 66: store.v1.ConfigPlanRequest.source:type_name -> store.v1.ConfigSource
+	5,   // 67: store.v1.ConfigPlanRequest.mode:type_name -> store.v1.ConfigPlanRequest.Mode
+	105, // 68: store.v1.ConfigPlanResponse.header:type_name -> store.v1.ResponseHeader
+	42,  // 69: store.v1.ConfigPlanResponse.items:type_name -> store.v1.ConfigPlanItem
+	43,  // 70: store.v1.ConfigPlanResponse.steps:type_name -> store.v1.ConfigPlanStep
+	8,   // 71: store.v1.ConfigPlanItem.key:type_name -> store.v1.ConfigKey
+	6,   // 72: store.v1.ConfigPlanItem.action:type_name -> store.v1.ConfigPlanItem.Action
+	13,  // 73: store.v1.ConfigPlanItem.draft:type_name -> store.v1.ConfigDraft
+	104, // 74: store.v1.ConfigApplyRequest.operation:type_name -> store.v1.OperationId
+	13,  // 75: store.v1.ConfigApplyRequest.drafts:type_name -> store.v1.ConfigDraft
+	37,  // 76: store.v1.ConfigApplyRequest.deletions:type_name -> store.v1.ConfigDeletion
+	46,  // 77: store.v1.ConfigApplyRequest.schemas:type_name -> store.v1.ConfigSchemaChange
+	45,  // 78: store.v1.ConfigApplyRequest.restorations:type_name -> store.v1.ConfigRestoration
+	50,  // 79: store.v1.ConfigApplyRequest.release:type_name -> store.v1.ConfigReleaseStep
+	8,   // 80: store.v1.ConfigRestoration.key:type_name -> store.v1.ConfigKey
+	105, // 81: store.v1.ConfigApplyResponse.header:type_name -> store.v1.ResponseHeader
+	15,  // 82: store.v1.ConfigApplyResponse.outcomes:type_name -> store.v1.ConfigOutcome
+	49,  // 83: store.v1.ConfigStages.stages:type_name -> store.v1.ConfigStage
+	48,  // 84: store.v1.ConfigReleaseStep.stages:type_name -> store.v1.ConfigStages
+	7,   // 85: store.v1.ConfigRelease.state:type_name -> store.v1.ConfigRelease.State
+	48,  // 86: store.v1.ConfigRelease.stages:type_name -> store.v1.ConfigStages
+	52,  // 87: store.v1.ConfigRelease.instances:type_name -> store.v1.ConfigReleaseInstance
+	53,  // 88: store.v1.ConfigRelease.regions:type_name -> store.v1.ConfigRegionRelease
+	2,   // 89: store.v1.ConfigReleaseInstance.health:type_name -> store.v1.ConfigHealth
+	7,   // 90: store.v1.ConfigRegionRelease.state:type_name -> store.v1.ConfigRelease.State
+	8,   // 91: store.v1.ConfigReleaseChange.key:type_name -> store.v1.ConfigKey
+	106, // 92: store.v1.ConfigListReleasesRequest.read:type_name -> store.v1.ReadOptions
+	105, // 93: store.v1.ConfigListReleasesResponse.header:type_name -> store.v1.ResponseHeader
+	51,  // 94: store.v1.ConfigListReleasesResponse.releases:type_name -> store.v1.ConfigRelease
+	106, // 95: store.v1.ConfigGetReleaseRequest.read:type_name -> store.v1.ReadOptions
+	104, // 96: store.v1.ConfigDecideReleaseRequest.operation:type_name -> store.v1.OperationId
+	105, // 97: store.v1.ConfigReleaseResponse.header:type_name -> store.v1.ResponseHeader
+	51,  // 98: store.v1.ConfigReleaseResponse.release:type_name -> store.v1.ConfigRelease
+	54,  // 99: store.v1.ConfigReleaseResponse.changes:type_name -> store.v1.ConfigReleaseChange
+	104, // 100: store.v1.ConfigPurgeRequest.operation:type_name -> store.v1.OperationId
+	8,   // 101: store.v1.ConfigPurgeRequest.key:type_name -> store.v1.ConfigKey
+	105, // 102: store.v1.ConfigPurgeResponse.header:type_name -> store.v1.ResponseHeader
+	106, // 103: store.v1.ConfigHistoryRequest.read:type_name -> store.v1.ReadOptions
+	8,   // 104: store.v1.ConfigHistoryRequest.key:type_name -> store.v1.ConfigKey
+	105, // 105: store.v1.ConfigHistoryResponse.header:type_name -> store.v1.ResponseHeader
+	9,   // 106: store.v1.ConfigHistoryResponse.versions:type_name -> store.v1.ConfigEntry
+	79,  // 107: store.v1.ConfigHistoryResponse.gray:type_name -> store.v1.ConfigGray
+	106, // 108: store.v1.ConfigDiffRequest.read:type_name -> store.v1.ReadOptions
+	8,   // 109: store.v1.ConfigDiffRequest.key:type_name -> store.v1.ConfigKey
+	105, // 110: store.v1.ConfigDiffResponse.header:type_name -> store.v1.ResponseHeader
+	104, // 111: store.v1.ConfigRollbackRequest.operation:type_name -> store.v1.OperationId
+	8,   // 112: store.v1.ConfigRollbackRequest.key:type_name -> store.v1.ConfigKey
+	104, // 113: store.v1.ConfigSetRetentionRequest.operation:type_name -> store.v1.OperationId
+	67,  // 114: store.v1.ConfigSetRetentionRequest.retention:type_name -> store.v1.ConfigRetention
+	105, // 115: store.v1.ConfigSetRetentionResponse.header:type_name -> store.v1.ResponseHeader
+	8,   // 116: store.v1.ConfigViolation.key:type_name -> store.v1.ConfigKey
+	104, // 117: store.v1.ConfigSetSchemaRequest.operation:type_name -> store.v1.OperationId
+	105, // 118: store.v1.ConfigSetSchemaResponse.header:type_name -> store.v1.ResponseHeader
+	71,  // 119: store.v1.ConfigSetSchemaResponse.violations:type_name -> store.v1.ConfigViolation
+	104, // 120: store.v1.ConfigDeleteSchemaRequest.operation:type_name -> store.v1.OperationId
+	105, // 121: store.v1.ConfigDeleteSchemaResponse.header:type_name -> store.v1.ResponseHeader
+	106, // 122: store.v1.ConfigListSchemasRequest.read:type_name -> store.v1.ReadOptions
+	105, // 123: store.v1.ConfigListSchemasResponse.header:type_name -> store.v1.ResponseHeader
+	70,  // 124: store.v1.ConfigListSchemasResponse.schemas:type_name -> store.v1.ConfigSchema
+	103, // 125: store.v1.ConfigGrayRule.labels:type_name -> store.v1.ConfigGrayRule.LabelsEntry
+	8,   // 126: store.v1.ConfigGray.key:type_name -> store.v1.ConfigKey
+	78,  // 127: store.v1.ConfigGray.rule:type_name -> store.v1.ConfigGrayRule
+	104, // 128: store.v1.ConfigStartGrayRequest.operation:type_name -> store.v1.OperationId
+	13,  // 129: store.v1.ConfigStartGrayRequest.draft:type_name -> store.v1.ConfigDraft
+	8,   // 130: store.v1.ConfigStartGrayRequest.key:type_name -> store.v1.ConfigKey
+	78,  // 131: store.v1.ConfigStartGrayRequest.rule:type_name -> store.v1.ConfigGrayRule
+	104, // 132: store.v1.ConfigEndGrayRequest.operation:type_name -> store.v1.OperationId
+	8,   // 133: store.v1.ConfigEndGrayRequest.key:type_name -> store.v1.ConfigKey
+	105, // 134: store.v1.ConfigGrayResponse.header:type_name -> store.v1.ResponseHeader
+	106, // 135: store.v1.ConfigListGraysRequest.read:type_name -> store.v1.ReadOptions
+	105, // 136: store.v1.ConfigListGraysResponse.header:type_name -> store.v1.ResponseHeader
+	79,  // 137: store.v1.ConfigListGraysResponse.grays:type_name -> store.v1.ConfigGray
+	8,   // 138: store.v1.ConfigReceiptsRequest.key:type_name -> store.v1.ConfigKey
+	105, // 139: store.v1.ConfigReceiptsResponse.header:type_name -> store.v1.ResponseHeader
+	87,  // 140: store.v1.ConfigReceiptsResponse.receipts:type_name -> store.v1.ConfigReceipt
+	17,  // 141: store.v1.ConfigReceipt.instance:type_name -> store.v1.ConfigInstance
+	2,   // 142: store.v1.ConfigReceipt.health:type_name -> store.v1.ConfigHealth
+	89,  // 143: store.v1.ConfigSubscribeRequest.start:type_name -> store.v1.ConfigSubscription
+	91,  // 144: store.v1.ConfigSubscribeRequest.ack:type_name -> store.v1.ConfigAck
+	17,  // 145: store.v1.ConfigSubscription.instance:type_name -> store.v1.ConfigInstance
+	8,   // 146: store.v1.ConfigSubscription.entries:type_name -> store.v1.ConfigKey
+	90,  // 147: store.v1.ConfigSubscription.known:type_name -> store.v1.ConfigKnown
+	8,   // 148: store.v1.ConfigKnown.key:type_name -> store.v1.ConfigKey
+	8,   // 149: store.v1.ConfigAck.key:type_name -> store.v1.ConfigKey
+	91,  // 150: store.v1.ConfigAcknowledgeRequest.ack:type_name -> store.v1.ConfigAck
+	105, // 151: store.v1.ConfigAcknowledgeResponse.header:type_name -> store.v1.ResponseHeader
+	105, // 152: store.v1.ConfigRotateKeyResponse.header:type_name -> store.v1.ResponseHeader
+	105, // 153: store.v1.ConfigSubscribeResponse.header:type_name -> store.v1.ResponseHeader
+	97,  // 154: store.v1.ConfigSubscribeResponse.changes:type_name -> store.v1.ConfigChange
+	9,   // 155: store.v1.ConfigChange.entry:type_name -> store.v1.ConfigEntry
+	3,   // 156: store.v1.ConfigChange.kind:type_name -> store.v1.ConfigChangeKind
+	98,  // 157: store.v1.ConfigChange.unresolved:type_name -> store.v1.ConfigUnresolved
+	14,  // 158: store.v1.Config.Publish:input_type -> store.v1.ConfigPublishRequest
+	18,  // 159: store.v1.Config.Get:input_type -> store.v1.ConfigGetRequest
+	20,  // 160: store.v1.Config.List:input_type -> store.v1.ConfigListRequest
+	22,  // 161: store.v1.Config.Browse:input_type -> store.v1.ConfigBrowseRequest
+	30,  // 162: store.v1.Config.Validate:input_type -> store.v1.ConfigValidateRequest
+	26,  // 163: store.v1.Config.References:input_type -> store.v1.ConfigReferencesRequest
+	33,  // 164: store.v1.Config.Search:input_type -> store.v1.ConfigSearchRequest
+	36,  // 165: store.v1.Config.Delete:input_type -> store.v1.ConfigDeleteRequest
+	60,  // 166: store.v1.Config.Purge:input_type -> store.v1.ConfigPurgeRequest
+	62,  // 167: store.v1.Config.History:input_type -> store.v1.ConfigHistoryRequest
+	64,  // 168: store.v1.Config.Diff:input_type -> store.v1.ConfigDiffRequest
+	66,  // 169: store.v1.Config.Rollback:input_type -> store.v1.ConfigRollbackRequest
+	68,  // 170: store.v1.Config.SetRetention:input_type -> store.v1.ConfigSetRetentionRequest
+	40,  // 171: store.v1.Config.Plan:input_type -> store.v1.ConfigPlanRequest
+	44,  // 172: store.v1.Config.Apply:input_type -> store.v1.ConfigApplyRequest
+	72,  // 173: store.v1.Config.SetSchema:input_type -> store.v1.ConfigSetSchemaRequest
+	74,  // 174: store.v1.Config.DeleteSchema:input_type -> store.v1.ConfigDeleteSchemaRequest
+	76,  // 175: store.v1.Config.ListSchemas:input_type -> store.v1.ConfigListSchemasRequest
+	80,  // 176: store.v1.Config.StartGray:input_type -> store.v1.ConfigStartGrayRequest
+	81,  // 177: store.v1.Config.PromoteGray:input_type -> store.v1.ConfigEndGrayRequest
+	81,  // 178: store.v1.Config.AbortGray:input_type -> store.v1.ConfigEndGrayRequest
+	83,  // 179: store.v1.Config.ListGrays:input_type -> store.v1.ConfigListGraysRequest
+	55,  // 180: store.v1.Config.ListReleases:input_type -> store.v1.ConfigListReleasesRequest
+	57,  // 181: store.v1.Config.GetRelease:input_type -> store.v1.ConfigGetReleaseRequest
+	58,  // 182: store.v1.Config.DecideRelease:input_type -> store.v1.ConfigDecideReleaseRequest
+	85,  // 183: store.v1.Config.Receipts:input_type -> store.v1.ConfigReceiptsRequest
+	88,  // 184: store.v1.Config.Subscribe:input_type -> store.v1.ConfigSubscribeRequest
+	92,  // 185: store.v1.Config.Acknowledge:input_type -> store.v1.ConfigAcknowledgeRequest
+	94,  // 186: store.v1.Config.RotateKey:input_type -> store.v1.ConfigRotateKeyRequest
+	16,  // 187: store.v1.Config.Publish:output_type -> store.v1.ConfigPublishResponse
+	19,  // 188: store.v1.Config.Get:output_type -> store.v1.ConfigGetResponse
+	21,  // 189: store.v1.Config.List:output_type -> store.v1.ConfigListResponse
+	23,  // 190: store.v1.Config.Browse:output_type -> store.v1.ConfigBrowseResponse
+	31,  // 191: store.v1.Config.Validate:output_type -> store.v1.ConfigValidateResponse
+	27,  // 192: store.v1.Config.References:output_type -> store.v1.ConfigReferencesResponse
+	34,  // 193: store.v1.Config.Search:output_type -> store.v1.ConfigSearchResponse
+	38,  // 194: store.v1.Config.Delete:output_type -> store.v1.ConfigDeleteResponse
+	61,  // 195: store.v1.Config.Purge:output_type -> store.v1.ConfigPurgeResponse
+	63,  // 196: store.v1.Config.History:output_type -> store.v1.ConfigHistoryResponse
+	65,  // 197: store.v1.Config.Diff:output_type -> store.v1.ConfigDiffResponse
+	16,  // 198: store.v1.Config.Rollback:output_type -> store.v1.ConfigPublishResponse
+	69,  // 199: store.v1.Config.SetRetention:output_type -> store.v1.ConfigSetRetentionResponse
+	41,  // 200: store.v1.Config.Plan:output_type -> store.v1.ConfigPlanResponse
+	47,  // 201: store.v1.Config.Apply:output_type -> store.v1.ConfigApplyResponse
+	73,  // 202: store.v1.Config.SetSchema:output_type -> store.v1.ConfigSetSchemaResponse
+	75,  // 203: store.v1.Config.DeleteSchema:output_type -> store.v1.ConfigDeleteSchemaResponse
+	77,  // 204: store.v1.Config.ListSchemas:output_type -> store.v1.ConfigListSchemasResponse
+	82,  // 205: store.v1.Config.StartGray:output_type -> store.v1.ConfigGrayResponse
+	82,  // 206: store.v1.Config.PromoteGray:output_type -> store.v1.ConfigGrayResponse
+	82,  // 207: store.v1.Config.AbortGray:output_type -> store.v1.ConfigGrayResponse
+	84,  // 208: store.v1.Config.ListGrays:output_type -> store.v1.ConfigListGraysResponse
+	56,  // 209: store.v1.Config.ListReleases:output_type -> store.v1.ConfigListReleasesResponse
+	59,  // 210: store.v1.Config.GetRelease:output_type -> store.v1.ConfigReleaseResponse
+	59,  // 211: store.v1.Config.DecideRelease:output_type -> store.v1.ConfigReleaseResponse
+	86,  // 212: store.v1.Config.Receipts:output_type -> store.v1.ConfigReceiptsResponse
+	96,  // 213: store.v1.Config.Subscribe:output_type -> store.v1.ConfigSubscribeResponse
+	93,  // 214: store.v1.Config.Acknowledge:output_type -> store.v1.ConfigAcknowledgeResponse
+	95,  // 215: store.v1.Config.RotateKey:output_type -> store.v1.ConfigRotateKeyResponse
+	187, // [187:216] is the sub-list for method output_type
+	158, // [158:187] is the sub-list for method input_type
+	158, // [158:158] is the sub-list for extension type_name
+	158, // [158:158] is the sub-list for extension extendee
+	0,   // [0:158] is the sub-list for field type_name
 }
 
 func init() { file_store_v1_config_proto_init() }
@@ -8266,27 +9749,38 @@ func file_store_v1_config_proto_init() {
 	file_store_v1_config_proto_msgTypes[34].OneofWrappers = []any{}
 	file_store_v1_config_proto_msgTypes[36].OneofWrappers = []any{}
 	file_store_v1_config_proto_msgTypes[37].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[39].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[42].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[43].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[45].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[47].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[51].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[53].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[59].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[38].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[41].OneofWrappers = []any{
+		(*ConfigStage_Instances)(nil),
+		(*ConfigStage_Percent)(nil),
+	}
+	file_store_v1_config_proto_msgTypes[46].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[49].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[50].OneofWrappers = []any{
+		(*ConfigDecideReleaseRequest_Abort)(nil),
+		(*ConfigDecideReleaseRequest_PassStage)(nil),
+	}
+	file_store_v1_config_proto_msgTypes[52].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[55].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[56].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[58].OneofWrappers = []any{}
 	file_store_v1_config_proto_msgTypes[60].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[67].OneofWrappers = []any{
+	file_store_v1_config_proto_msgTypes[64].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[66].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[72].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[73].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[80].OneofWrappers = []any{
 		(*ConfigSubscribeRequest_Start)(nil),
 		(*ConfigSubscribeRequest_Ack)(nil),
 	}
-	file_store_v1_config_proto_msgTypes[76].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[89].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_store_v1_config_proto_rawDesc), len(file_store_v1_config_proto_rawDesc)),
-			NumEnums:      6,
-			NumMessages:   83,
+			NumEnums:      8,
+			NumMessages:   96,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -27,32 +27,35 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Config_Publish_FullMethodName      = "/store.v1.Config/Publish"
-	Config_Get_FullMethodName          = "/store.v1.Config/Get"
-	Config_List_FullMethodName         = "/store.v1.Config/List"
-	Config_Browse_FullMethodName       = "/store.v1.Config/Browse"
-	Config_Validate_FullMethodName     = "/store.v1.Config/Validate"
-	Config_References_FullMethodName   = "/store.v1.Config/References"
-	Config_Search_FullMethodName       = "/store.v1.Config/Search"
-	Config_Delete_FullMethodName       = "/store.v1.Config/Delete"
-	Config_Purge_FullMethodName        = "/store.v1.Config/Purge"
-	Config_History_FullMethodName      = "/store.v1.Config/History"
-	Config_Diff_FullMethodName         = "/store.v1.Config/Diff"
-	Config_Rollback_FullMethodName     = "/store.v1.Config/Rollback"
-	Config_SetRetention_FullMethodName = "/store.v1.Config/SetRetention"
-	Config_Plan_FullMethodName         = "/store.v1.Config/Plan"
-	Config_Apply_FullMethodName        = "/store.v1.Config/Apply"
-	Config_SetSchema_FullMethodName    = "/store.v1.Config/SetSchema"
-	Config_DeleteSchema_FullMethodName = "/store.v1.Config/DeleteSchema"
-	Config_ListSchemas_FullMethodName  = "/store.v1.Config/ListSchemas"
-	Config_StartGray_FullMethodName    = "/store.v1.Config/StartGray"
-	Config_PromoteGray_FullMethodName  = "/store.v1.Config/PromoteGray"
-	Config_AbortGray_FullMethodName    = "/store.v1.Config/AbortGray"
-	Config_ListGrays_FullMethodName    = "/store.v1.Config/ListGrays"
-	Config_Receipts_FullMethodName     = "/store.v1.Config/Receipts"
-	Config_Subscribe_FullMethodName    = "/store.v1.Config/Subscribe"
-	Config_Acknowledge_FullMethodName  = "/store.v1.Config/Acknowledge"
-	Config_RotateKey_FullMethodName    = "/store.v1.Config/RotateKey"
+	Config_Publish_FullMethodName       = "/store.v1.Config/Publish"
+	Config_Get_FullMethodName           = "/store.v1.Config/Get"
+	Config_List_FullMethodName          = "/store.v1.Config/List"
+	Config_Browse_FullMethodName        = "/store.v1.Config/Browse"
+	Config_Validate_FullMethodName      = "/store.v1.Config/Validate"
+	Config_References_FullMethodName    = "/store.v1.Config/References"
+	Config_Search_FullMethodName        = "/store.v1.Config/Search"
+	Config_Delete_FullMethodName        = "/store.v1.Config/Delete"
+	Config_Purge_FullMethodName         = "/store.v1.Config/Purge"
+	Config_History_FullMethodName       = "/store.v1.Config/History"
+	Config_Diff_FullMethodName          = "/store.v1.Config/Diff"
+	Config_Rollback_FullMethodName      = "/store.v1.Config/Rollback"
+	Config_SetRetention_FullMethodName  = "/store.v1.Config/SetRetention"
+	Config_Plan_FullMethodName          = "/store.v1.Config/Plan"
+	Config_Apply_FullMethodName         = "/store.v1.Config/Apply"
+	Config_SetSchema_FullMethodName     = "/store.v1.Config/SetSchema"
+	Config_DeleteSchema_FullMethodName  = "/store.v1.Config/DeleteSchema"
+	Config_ListSchemas_FullMethodName   = "/store.v1.Config/ListSchemas"
+	Config_StartGray_FullMethodName     = "/store.v1.Config/StartGray"
+	Config_PromoteGray_FullMethodName   = "/store.v1.Config/PromoteGray"
+	Config_AbortGray_FullMethodName     = "/store.v1.Config/AbortGray"
+	Config_ListGrays_FullMethodName     = "/store.v1.Config/ListGrays"
+	Config_ListReleases_FullMethodName  = "/store.v1.Config/ListReleases"
+	Config_GetRelease_FullMethodName    = "/store.v1.Config/GetRelease"
+	Config_DecideRelease_FullMethodName = "/store.v1.Config/DecideRelease"
+	Config_Receipts_FullMethodName      = "/store.v1.Config/Receipts"
+	Config_Subscribe_FullMethodName     = "/store.v1.Config/Subscribe"
+	Config_Acknowledge_FullMethodName   = "/store.v1.Config/Acknowledge"
+	Config_RotateKey_FullMethodName     = "/store.v1.Config/RotateKey"
 )
 
 // ConfigClient is the client API for Config service.
@@ -130,6 +133,13 @@ type ConfigClient interface {
 	AbortGray(ctx context.Context, in *ConfigEndGrayRequest, opts ...grpc.CallOption) (*ConfigGrayResponse, error)
 	// Lists the active canary releases.
 	ListGrays(ctx context.Context, in *ConfigListGraysRequest, opts ...grpc.CallOption) (*ConfigListGraysResponse, error)
+	// Lists the staged releases whose entries the caller may read, newest first. Apply starts one.
+	ListReleases(ctx context.Context, in *ConfigListReleasesRequest, opts ...grpc.CallOption) (*ConfigListReleasesResponse, error)
+	// Reads a staged release. Fails with NOT_FOUND/GRAY_NOT_FOUND if it does not exist, or if the caller may not read its entries.
+	GetRelease(ctx context.Context, in *ConfigGetReleaseRequest, opts ...grpc.CallOption) (*ConfigReleaseResponse, error)
+	// Aborts a staged release, or reports that its stage has passed the client's gate. Needs write permission on its entries.
+	// Fails with ABORTED/VERSION_CONFLICT if the release is past that point.
+	DecideRelease(ctx context.Context, in *ConfigDecideReleaseRequest, opts ...grpc.CallOption) (*ConfigReleaseResponse, error)
 	// Returns the rollout status of an entry: the version that each subscriber runs. The server queries all members, and
 	// lists those that did not respond or are behind. Every other member has applied everything that was published before
 	// the request.
@@ -373,6 +383,36 @@ func (c *configClient) ListGrays(ctx context.Context, in *ConfigListGraysRequest
 	return out, nil
 }
 
+func (c *configClient) ListReleases(ctx context.Context, in *ConfigListReleasesRequest, opts ...grpc.CallOption) (*ConfigListReleasesResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ConfigListReleasesResponse)
+	err := c.cc.Invoke(ctx, Config_ListReleases_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *configClient) GetRelease(ctx context.Context, in *ConfigGetReleaseRequest, opts ...grpc.CallOption) (*ConfigReleaseResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ConfigReleaseResponse)
+	err := c.cc.Invoke(ctx, Config_GetRelease_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *configClient) DecideRelease(ctx context.Context, in *ConfigDecideReleaseRequest, opts ...grpc.CallOption) (*ConfigReleaseResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ConfigReleaseResponse)
+	err := c.cc.Invoke(ctx, Config_DecideRelease_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 func (c *configClient) Receipts(ctx context.Context, in *ConfigReceiptsRequest, opts ...grpc.CallOption) (*ConfigReceiptsResponse, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ConfigReceiptsResponse)
@@ -491,6 +531,13 @@ type ConfigServer interface {
 	AbortGray(context.Context, *ConfigEndGrayRequest) (*ConfigGrayResponse, error)
 	// Lists the active canary releases.
 	ListGrays(context.Context, *ConfigListGraysRequest) (*ConfigListGraysResponse, error)
+	// Lists the staged releases whose entries the caller may read, newest first. Apply starts one.
+	ListReleases(context.Context, *ConfigListReleasesRequest) (*ConfigListReleasesResponse, error)
+	// Reads a staged release. Fails with NOT_FOUND/GRAY_NOT_FOUND if it does not exist, or if the caller may not read its entries.
+	GetRelease(context.Context, *ConfigGetReleaseRequest) (*ConfigReleaseResponse, error)
+	// Aborts a staged release, or reports that its stage has passed the client's gate. Needs write permission on its entries.
+	// Fails with ABORTED/VERSION_CONFLICT if the release is past that point.
+	DecideRelease(context.Context, *ConfigDecideReleaseRequest) (*ConfigReleaseResponse, error)
 	// Returns the rollout status of an entry: the version that each subscriber runs. The server queries all members, and
 	// lists those that did not respond or are behind. Every other member has applied everything that was published before
 	// the request.
@@ -579,6 +626,15 @@ func (UnimplementedConfigServer) AbortGray(context.Context, *ConfigEndGrayReques
 }
 func (UnimplementedConfigServer) ListGrays(context.Context, *ConfigListGraysRequest) (*ConfigListGraysResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListGrays not implemented")
+}
+func (UnimplementedConfigServer) ListReleases(context.Context, *ConfigListReleasesRequest) (*ConfigListReleasesResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListReleases not implemented")
+}
+func (UnimplementedConfigServer) GetRelease(context.Context, *ConfigGetReleaseRequest) (*ConfigReleaseResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method GetRelease not implemented")
+}
+func (UnimplementedConfigServer) DecideRelease(context.Context, *ConfigDecideReleaseRequest) (*ConfigReleaseResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method DecideRelease not implemented")
 }
 func (UnimplementedConfigServer) Receipts(context.Context, *ConfigReceiptsRequest) (*ConfigReceiptsResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Receipts not implemented")
@@ -1009,6 +1065,60 @@ func _Config_ListGrays_Handler(srv interface{}, ctx context.Context, dec func(in
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Config_ListReleases_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ConfigListReleasesRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ConfigServer).ListReleases(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Config_ListReleases_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ConfigServer).ListReleases(ctx, req.(*ConfigListReleasesRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Config_GetRelease_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ConfigGetReleaseRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ConfigServer).GetRelease(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Config_GetRelease_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ConfigServer).GetRelease(ctx, req.(*ConfigGetReleaseRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Config_DecideRelease_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ConfigDecideReleaseRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ConfigServer).DecideRelease(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Config_DecideRelease_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ConfigServer).DecideRelease(ctx, req.(*ConfigDecideReleaseRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Config_Receipts_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(ConfigReceiptsRequest)
 	if err := dec(in); err != nil {
@@ -1164,6 +1274,18 @@ var Config_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListGrays",
 			Handler:    _Config_ListGrays_Handler,
+		},
+		{
+			MethodName: "ListReleases",
+			Handler:    _Config_ListReleases_Handler,
+		},
+		{
+			MethodName: "GetRelease",
+			Handler:    _Config_GetRelease_Handler,
+		},
+		{
+			MethodName: "DecideRelease",
+			Handler:    _Config_DecideRelease_Handler,
 		},
 		{
 			MethodName: "Receipts",

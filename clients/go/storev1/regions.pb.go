@@ -1633,7 +1633,11 @@ type RegionExportRequest struct {
 	// What the copy has, in the first requests of a stream; at most 4,000 in each.
 	Known []*KnownCopy `protobuf:"bytes,6,rep,name=known,proto3" json:"known,omitempty"`
 	// The next request has more of `known`.
-	MoreKnown     bool `protobuf:"varint,7,opt,name=more_known,json=moreKnown,proto3" json:"more_known,omitempty"`
+	MoreKnown bool `protobuf:"varint,7,opt,name=more_known,json=moreKnown,proto3" json:"more_known,omitempty"`
+	// The state of the source's staged releases in the copy, by their ids at the source; at most 100. Each change is sent once.
+	Releases map[int64]*ConfigRegionRelease `protobuf:"bytes,8,rep,name=releases,proto3" json:"releases,omitempty" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	// The name of the copy's region.
+	CopyRegion    string `protobuf:"bytes,9,opt,name=copy_region,json=copyRegion,proto3" json:"copy_region,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1715,6 +1719,20 @@ func (x *RegionExportRequest) GetMoreKnown() bool {
 		return x.MoreKnown
 	}
 	return false
+}
+
+func (x *RegionExportRequest) GetReleases() map[int64]*ConfigRegionRelease {
+	if x != nil {
+		return x.Releases
+	}
+	return nil
+}
+
+func (x *RegionExportRequest) GetCopyRegion() string {
+	if x != nil {
+		return x.CopyRegion
+	}
+	return ""
 }
 
 // A service, an entry or a schema that a copy has.
@@ -2114,7 +2132,7 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"\x0einstance_bytes\x18\x06 \x01(\x03R\rinstanceBytes\x12/\n" +
 	"\aentries\x18\a \x03(\v2\x15.store.v1.ConfigEntryR\aentries\x12-\n" +
 	"\aschemas\x18\b \x03(\v2\x13.store.v1.KnownCopyR\aschemas\x12-\n" +
-	"\x12populated_services\x18\t \x03(\tR\x11populatedServices\"\x8d\x02\n" +
+	"\x12populated_services\x18\t \x03(\tR\x11populatedServices\"\xd3\x03\n" +
 	"\x13RegionExportRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x18\n" +
@@ -2123,7 +2141,13 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"\rseen_revision\x18\x05 \x01(\x03R\fseenRevision\x12)\n" +
 	"\x05known\x18\x06 \x03(\v2\x13.store.v1.KnownCopyR\x05known\x12\x1d\n" +
 	"\n" +
-	"more_known\x18\a \x01(\bR\tmoreKnown\"y\n" +
+	"more_known\x18\a \x01(\bR\tmoreKnown\x12G\n" +
+	"\breleases\x18\b \x03(\v2+.store.v1.RegionExportRequest.ReleasesEntryR\breleases\x12\x1f\n" +
+	"\vcopy_region\x18\t \x01(\tR\n" +
+	"copyRegion\x1aZ\n" +
+	"\rReleasesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\x03R\x03key\x123\n" +
+	"\x05value\x18\x02 \x01(\v2\x1d.store.v1.ConfigRegionReleaseR\x05value:\x028\x01\"y\n" +
 	"\tKnownCopy\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06schema\x18\x02 \x01(\bR\x06schema\x12\x18\n" +
@@ -2171,7 +2195,7 @@ func file_store_v1_regions_proto_rawDescGZIP() []byte {
 }
 
 var file_store_v1_regions_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_store_v1_regions_proto_msgTypes = make([]protoimpl.MessageInfo, 26)
+var file_store_v1_regions_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
 var file_store_v1_regions_proto_goTypes = []any{
 	(CopyStatus_State)(0),          // 0: store.v1.CopyStatus.State
 	(*RegionLink)(nil),             // 1: store.v1.RegionLink
@@ -2200,16 +2224,18 @@ var file_store_v1_regions_proto_goTypes = []any{
 	(*KnownCopy)(nil),              // 24: store.v1.KnownCopy
 	(*RegionExportResponse)(nil),   // 25: store.v1.RegionExportResponse
 	(*ServiceCopyChange)(nil),      // 26: store.v1.ServiceCopyChange
-	(*ResponseHeader)(nil),         // 27: store.v1.ResponseHeader
-	(*ServiceFailover)(nil),        // 28: store.v1.ServiceFailover
-	(*ConfigEntry)(nil),            // 29: store.v1.ConfigEntry
-	(*ConfigKey)(nil),              // 30: store.v1.ConfigKey
-	(*ConfigSchema)(nil),           // 31: store.v1.ConfigSchema
-	(*Instance)(nil),               // 32: store.v1.Instance
-	(*InstanceRef)(nil),            // 33: store.v1.InstanceRef
+	nil,                            // 27: store.v1.RegionExportRequest.ReleasesEntry
+	(*ResponseHeader)(nil),         // 28: store.v1.ResponseHeader
+	(*ServiceFailover)(nil),        // 29: store.v1.ServiceFailover
+	(*ConfigEntry)(nil),            // 30: store.v1.ConfigEntry
+	(*ConfigKey)(nil),              // 31: store.v1.ConfigKey
+	(*ConfigSchema)(nil),           // 32: store.v1.ConfigSchema
+	(*Instance)(nil),               // 33: store.v1.Instance
+	(*InstanceRef)(nil),            // 34: store.v1.InstanceRef
+	(*ConfigRegionRelease)(nil),    // 35: store.v1.ConfigRegionRelease
 }
 var file_store_v1_regions_proto_depIdxs = []int32{
-	27, // 0: store.v1.RegionStatusResponse.header:type_name -> store.v1.ResponseHeader
+	28, // 0: store.v1.RegionStatusResponse.header:type_name -> store.v1.ResponseHeader
 	1,  // 1: store.v1.RegionStatusResponse.links:type_name -> store.v1.RegionLink
 	5,  // 2: store.v1.RegionStatusResponse.imports:type_name -> store.v1.RegionImport
 	7,  // 3: store.v1.RegionStatusResponse.failovers:type_name -> store.v1.FailoverStatus
@@ -2217,54 +2243,56 @@ var file_store_v1_regions_proto_depIdxs = []int32{
 	6,  // 5: store.v1.RegionImport.services:type_name -> store.v1.CopyStatus
 	6,  // 6: store.v1.RegionImport.configuration:type_name -> store.v1.CopyStatus
 	0,  // 7: store.v1.CopyStatus.state:type_name -> store.v1.CopyStatus.State
-	28, // 8: store.v1.FailoverStatus.active:type_name -> store.v1.ServiceFailover
+	29, // 8: store.v1.FailoverStatus.active:type_name -> store.v1.ServiceFailover
 	1,  // 9: store.v1.SetLinkRequest.link:type_name -> store.v1.RegionLink
-	27, // 10: store.v1.SetLinkResponse.header:type_name -> store.v1.ResponseHeader
+	28, // 10: store.v1.SetLinkResponse.header:type_name -> store.v1.ResponseHeader
 	10, // 11: store.v1.SetLinkResponse.differences:type_name -> store.v1.CopyDifferences
-	27, // 12: store.v1.RemoveLinkResponse.header:type_name -> store.v1.ResponseHeader
+	28, // 12: store.v1.RemoveLinkResponse.header:type_name -> store.v1.ResponseHeader
 	2,  // 13: store.v1.RegionImportRequest.selection:type_name -> store.v1.RegionSelection
-	27, // 14: store.v1.RegionImportResponse.header:type_name -> store.v1.ResponseHeader
+	28, // 14: store.v1.RegionImportResponse.header:type_name -> store.v1.ResponseHeader
 	10, // 15: store.v1.RegionImportResponse.differences:type_name -> store.v1.CopyDifferences
 	2,  // 16: store.v1.RegionDetachRequest.selection:type_name -> store.v1.RegionSelection
-	27, // 17: store.v1.RegionDetachResponse.header:type_name -> store.v1.ResponseHeader
-	27, // 18: store.v1.RegionPauseResponse.header:type_name -> store.v1.ResponseHeader
-	27, // 19: store.v1.EvacuateResponse.header:type_name -> store.v1.ResponseHeader
+	28, // 17: store.v1.RegionDetachResponse.header:type_name -> store.v1.ResponseHeader
+	28, // 18: store.v1.RegionPauseResponse.header:type_name -> store.v1.ResponseHeader
+	28, // 19: store.v1.EvacuateResponse.header:type_name -> store.v1.ResponseHeader
 	2,  // 20: store.v1.RegionDescribeRequest.selection:type_name -> store.v1.RegionSelection
-	27, // 21: store.v1.RegionDescribeResponse.header:type_name -> store.v1.ResponseHeader
-	29, // 22: store.v1.RegionDescribeResponse.entries:type_name -> store.v1.ConfigEntry
+	28, // 21: store.v1.RegionDescribeResponse.header:type_name -> store.v1.ResponseHeader
+	30, // 22: store.v1.RegionDescribeResponse.entries:type_name -> store.v1.ConfigEntry
 	24, // 23: store.v1.RegionDescribeResponse.schemas:type_name -> store.v1.KnownCopy
 	2,  // 24: store.v1.RegionExportRequest.selection:type_name -> store.v1.RegionSelection
 	24, // 25: store.v1.RegionExportRequest.known:type_name -> store.v1.KnownCopy
-	27, // 26: store.v1.RegionExportResponse.header:type_name -> store.v1.ResponseHeader
-	26, // 27: store.v1.RegionExportResponse.services:type_name -> store.v1.ServiceCopyChange
-	29, // 28: store.v1.RegionExportResponse.entries:type_name -> store.v1.ConfigEntry
-	30, // 29: store.v1.RegionExportResponse.absent:type_name -> store.v1.ConfigKey
-	31, // 30: store.v1.RegionExportResponse.schemas:type_name -> store.v1.ConfigSchema
-	32, // 31: store.v1.ServiceCopyChange.instances:type_name -> store.v1.Instance
-	33, // 32: store.v1.ServiceCopyChange.removed:type_name -> store.v1.InstanceRef
-	3,  // 33: store.v1.Regions.Status:input_type -> store.v1.RegionStatusRequest
-	8,  // 34: store.v1.Regions.SetLink:input_type -> store.v1.SetLinkRequest
-	11, // 35: store.v1.Regions.RemoveLink:input_type -> store.v1.RemoveLinkRequest
-	13, // 36: store.v1.Regions.Import:input_type -> store.v1.RegionImportRequest
-	15, // 37: store.v1.Regions.Detach:input_type -> store.v1.RegionDetachRequest
-	17, // 38: store.v1.Regions.Pause:input_type -> store.v1.RegionPauseRequest
-	19, // 39: store.v1.Regions.Evacuate:input_type -> store.v1.EvacuateRequest
-	21, // 40: store.v1.Regions.Describe:input_type -> store.v1.RegionDescribeRequest
-	23, // 41: store.v1.Regions.Export:input_type -> store.v1.RegionExportRequest
-	4,  // 42: store.v1.Regions.Status:output_type -> store.v1.RegionStatusResponse
-	9,  // 43: store.v1.Regions.SetLink:output_type -> store.v1.SetLinkResponse
-	12, // 44: store.v1.Regions.RemoveLink:output_type -> store.v1.RemoveLinkResponse
-	14, // 45: store.v1.Regions.Import:output_type -> store.v1.RegionImportResponse
-	16, // 46: store.v1.Regions.Detach:output_type -> store.v1.RegionDetachResponse
-	18, // 47: store.v1.Regions.Pause:output_type -> store.v1.RegionPauseResponse
-	20, // 48: store.v1.Regions.Evacuate:output_type -> store.v1.EvacuateResponse
-	22, // 49: store.v1.Regions.Describe:output_type -> store.v1.RegionDescribeResponse
-	25, // 50: store.v1.Regions.Export:output_type -> store.v1.RegionExportResponse
-	42, // [42:51] is the sub-list for method output_type
-	33, // [33:42] is the sub-list for method input_type
-	33, // [33:33] is the sub-list for extension type_name
-	33, // [33:33] is the sub-list for extension extendee
-	0,  // [0:33] is the sub-list for field type_name
+	27, // 26: store.v1.RegionExportRequest.releases:type_name -> store.v1.RegionExportRequest.ReleasesEntry
+	28, // 27: store.v1.RegionExportResponse.header:type_name -> store.v1.ResponseHeader
+	26, // 28: store.v1.RegionExportResponse.services:type_name -> store.v1.ServiceCopyChange
+	30, // 29: store.v1.RegionExportResponse.entries:type_name -> store.v1.ConfigEntry
+	31, // 30: store.v1.RegionExportResponse.absent:type_name -> store.v1.ConfigKey
+	32, // 31: store.v1.RegionExportResponse.schemas:type_name -> store.v1.ConfigSchema
+	33, // 32: store.v1.ServiceCopyChange.instances:type_name -> store.v1.Instance
+	34, // 33: store.v1.ServiceCopyChange.removed:type_name -> store.v1.InstanceRef
+	35, // 34: store.v1.RegionExportRequest.ReleasesEntry.value:type_name -> store.v1.ConfigRegionRelease
+	3,  // 35: store.v1.Regions.Status:input_type -> store.v1.RegionStatusRequest
+	8,  // 36: store.v1.Regions.SetLink:input_type -> store.v1.SetLinkRequest
+	11, // 37: store.v1.Regions.RemoveLink:input_type -> store.v1.RemoveLinkRequest
+	13, // 38: store.v1.Regions.Import:input_type -> store.v1.RegionImportRequest
+	15, // 39: store.v1.Regions.Detach:input_type -> store.v1.RegionDetachRequest
+	17, // 40: store.v1.Regions.Pause:input_type -> store.v1.RegionPauseRequest
+	19, // 41: store.v1.Regions.Evacuate:input_type -> store.v1.EvacuateRequest
+	21, // 42: store.v1.Regions.Describe:input_type -> store.v1.RegionDescribeRequest
+	23, // 43: store.v1.Regions.Export:input_type -> store.v1.RegionExportRequest
+	4,  // 44: store.v1.Regions.Status:output_type -> store.v1.RegionStatusResponse
+	9,  // 45: store.v1.Regions.SetLink:output_type -> store.v1.SetLinkResponse
+	12, // 46: store.v1.Regions.RemoveLink:output_type -> store.v1.RemoveLinkResponse
+	14, // 47: store.v1.Regions.Import:output_type -> store.v1.RegionImportResponse
+	16, // 48: store.v1.Regions.Detach:output_type -> store.v1.RegionDetachResponse
+	18, // 49: store.v1.Regions.Pause:output_type -> store.v1.RegionPauseResponse
+	20, // 50: store.v1.Regions.Evacuate:output_type -> store.v1.EvacuateResponse
+	22, // 51: store.v1.Regions.Describe:output_type -> store.v1.RegionDescribeResponse
+	25, // 52: store.v1.Regions.Export:output_type -> store.v1.RegionExportResponse
+	44, // [44:53] is the sub-list for method output_type
+	35, // [35:44] is the sub-list for method input_type
+	35, // [35:35] is the sub-list for extension type_name
+	35, // [35:35] is the sub-list for extension extendee
+	0,  // [0:35] is the sub-list for field type_name
 }
 
 func init() { file_store_v1_regions_proto_init() }
@@ -2282,7 +2310,7 @@ func file_store_v1_regions_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_store_v1_regions_proto_rawDesc), len(file_store_v1_regions_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   26,
+			NumMessages:   27,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -1447,7 +1447,9 @@ type ReviewDecisionResponse struct {
 	// After an approval, the versions that the write has published, deleted or released as a canary.
 	Outcomes []*ConfigOutcome `protobuf:"bytes,3,rep,name=outcomes,proto3" json:"outcomes,omitempty"`
 	// After an approval, the entries that the write has left with a broken reference.
-	Warnings      []string `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	Warnings []string `protobuf:"bytes,4,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	// After an approval, the id of the staged release that it has started; 0 if none.
+	Release       int64 `protobuf:"varint,5,opt,name=release,proto3" json:"release,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1508,6 +1510,13 @@ func (x *ReviewDecisionResponse) GetWarnings() []string {
 		return x.Warnings
 	}
 	return nil
+}
+
+func (x *ReviewDecisionResponse) GetRelease() int64 {
+	if x != nil {
+		return x.Release
+	}
+	return 0
 }
 
 var File_store_v1_review_proto protoreflect.FileDescriptor
@@ -1632,12 +1641,13 @@ const file_store_v1_review_proto_rawDesc = "" +
 	"\x02id\x18\x03 \x01(\x03R\x02id\x12\x18\n" +
 	"\acomment\x18\x04 \x01(\tR\acommentB\f\n" +
 	"\n" +
-	"_operation\"\xce\x01\n" +
+	"_operation\"\xe8\x01\n" +
 	"\x16ReviewDecisionResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x121\n" +
 	"\arequest\x18\x02 \x01(\v2\x17.store.v1.ChangeRequestR\arequest\x123\n" +
 	"\boutcomes\x18\x03 \x03(\v2\x17.store.v1.ConfigOutcomeR\boutcomes\x12\x1a\n" +
-	"\bwarnings\x18\x04 \x03(\tR\bwarnings2\xd0\x04\n" +
+	"\bwarnings\x18\x04 \x03(\tR\bwarnings\x12\x18\n" +
+	"\arelease\x18\x05 \x01(\x03R\arelease2\xd0\x04\n" +
 	"\x06Review\x12D\n" +
 	"\aSetRule\x12\x1b.store.v1.ReviewRuleRequest\x1a\x1c.store.v1.ReviewRuleResponse\x12G\n" +
 	"\n" +

@@ -36,7 +36,7 @@ class _ConfigTypeEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ConfigType
     CONFIG_TYPE_TEXT: _ConfigType.ValueType  # 0
     """Plain text. Only the UTF-8 encoding is checked."""
     CONFIG_TYPE_JSON: _ConfigType.ValueType  # 1
-    """JSON (RFC 8259), without duplicate names in an object."""
+    """JSON (RFC 8259), without duplicate names in an object. Comments (// and /* */) and trailing commas are allowed."""
     CONFIG_TYPE_YAML: _ConfigType.ValueType  # 2
     """YAML 1.2, one or more documents, without duplicate keys in a mapping."""
     CONFIG_TYPE_PROPERTIES: _ConfigType.ValueType  # 3
@@ -56,7 +56,7 @@ class ConfigType(_ConfigType, metaclass=_ConfigTypeEnumTypeWrapper):
 CONFIG_TYPE_TEXT: ConfigType.ValueType  # 0
 """Plain text. Only the UTF-8 encoding is checked."""
 CONFIG_TYPE_JSON: ConfigType.ValueType  # 1
-"""JSON (RFC 8259), without duplicate names in an object."""
+"""JSON (RFC 8259), without duplicate names in an object. Comments (// and /* */) and trailing commas are allowed."""
 CONFIG_TYPE_YAML: ConfigType.ValueType  # 2
 """YAML 1.2, one or more documents, without duplicate keys in a mapping."""
 CONFIG_TYPE_PROPERTIES: ConfigType.ValueType  # 3
@@ -96,6 +96,28 @@ CONFIG_CAUSE_GRAY: ConfigCause.ValueType  # 2
 CONFIG_CAUSE_DELETE: ConfigCause.ValueType  # 3
 """Deletion of the entry; the version has no content."""
 Global___ConfigCause: _TypeAlias = ConfigCause  # noqa: Y015
+
+class _ConfigHealth:
+    ValueType = _typing.NewType("ValueType", _builtins.int)
+    V: _TypeAlias = ValueType  # noqa: Y015
+
+class _ConfigHealthEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_ConfigHealth.ValueType], _builtins.type):
+    DESCRIPTOR: _descriptor.EnumDescriptor
+    CONFIG_HEALTH_UNSPECIFIED: _ConfigHealth.ValueType  # 0
+    """No such instance is registered, or the subscriber may neither read nor write that service."""
+    CONFIG_HEALTH_HEALTHY: _ConfigHealth.ValueType  # 1
+    """Passing or warning."""
+    CONFIG_HEALTH_CRITICAL: _ConfigHealth.ValueType  # 2
+
+class ConfigHealth(_ConfigHealth, metaclass=_ConfigHealthEnumTypeWrapper):
+    """The health that the service registry has for a subscriber whose id is SERVICE/NODE/ID."""
+
+CONFIG_HEALTH_UNSPECIFIED: ConfigHealth.ValueType  # 0
+"""No such instance is registered, or the subscriber may neither read nor write that service."""
+CONFIG_HEALTH_HEALTHY: ConfigHealth.ValueType  # 1
+"""Passing or warning."""
+CONFIG_HEALTH_CRITICAL: ConfigHealth.ValueType  # 2
+Global___ConfigHealth: _TypeAlias = ConfigHealth  # noqa: Y015
 
 class _ConfigChangeKind:
     ValueType = _typing.NewType("ValueType", _builtins.int)
@@ -211,6 +233,8 @@ class ConfigEntry(_message.Message):
     REVIEW_FIELD_NUMBER: _builtins.int
     PRINCIPAL_NAME_FIELD_NUMBER: _builtins.int
     ORIGIN_FIELD_NUMBER: _builtins.int
+    RELEASE_FIELD_NUMBER: _builtins.int
+    STAGES_FIELD_NUMBER: _builtins.int
     version: _builtins.int
     """Number of the version, starting at 1."""
     type: Global___ConfigType.ValueType
@@ -243,7 +267,7 @@ class ConfigEntry(_message.Message):
     deleted: _builtins.bool
     """True if this version is a deletion. The cause is then DELETE, and there is no content."""
     json: _builtins.bytes
-    """The content as JSON, if requested and if the type is structured: JSON, single-document YAML, TOML, INI, or
+    """The content as strict JSON, if requested and if the type is structured: JSON, single-document YAML, TOML, INI, or
     properties and dotenv (as one flat object). Otherwise empty.
     """
     from_interface: _builtins.str
@@ -269,6 +293,8 @@ class ConfigEntry(_message.Message):
     """Only with `resolve`: true if a placeholder used a canary version of another entry."""
     principal_name: _builtins.str
     """The name that an identity provider gave the principal, such as a person's full name; otherwise empty. It is not unique."""
+    release: _builtins.int
+    """The id of the staged release that has created the version; 0 if none."""
     @_builtins.property
     def key(self) -> Global___ConfigKey: ...
     @_builtins.property
@@ -286,6 +312,10 @@ class ConfigEntry(_message.Message):
     @_builtins.property
     def origin(self) -> Global___ConfigOrigin:
         """Set if the version is a copy from another region. Its author, comment and review are then those of the original."""
+
+    @_builtins.property
+    def stages(self) -> Global___ConfigStages:
+        """The stages of that release. A region that copies the version takes it in the same stages."""
 
     def __init__(
         self,
@@ -321,10 +351,12 @@ class ConfigEntry(_message.Message):
         review: Global___ConfigReview | None = ...,
         principal_name: _builtins.str = ...,
         origin: Global___ConfigOrigin | None = ...,
+        release: _builtins.int = ...,
+        stages: Global___ConfigStages | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_review", b"_review", "key", b"key", "origin", b"origin", "review", b"review"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_review", b"_review", "key", b"key", "origin", b"origin", "review", b"review", "stages", b"stages"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_review", b"_review", "author", b"author", "canary_steps", b"canary_steps", "cause", b"cause", "checksum", b"checksum", "comment", b"comment", "content", b"content", "deleted", b"deleted", "description", b"description", "from_address", b"from_address", "from_interface", b"from_interface", "from_version", b"from_version", "gray", b"gray", "guessed_type", b"guessed_type", "json", b"json", "json_documents", b"json_documents", "key", b"key", "labels", b"labels", "masked", b"masked", "origin", b"origin", "principal", b"principal", "principal_name", b"principal_name", "published_at_ms", b"published_at_ms", "resolution", b"resolution", "review", b"review", "revision", b"revision", "secret", b"secret", "size_bytes", b"size_bytes", "text_type", b"text_type", "type", b"type", "uses_gray", b"uses_gray", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_review", b"_review", "author", b"author", "canary_steps", b"canary_steps", "cause", b"cause", "checksum", b"checksum", "comment", b"comment", "content", b"content", "deleted", b"deleted", "description", b"description", "from_address", b"from_address", "from_interface", b"from_interface", "from_version", b"from_version", "gray", b"gray", "guessed_type", b"guessed_type", "json", b"json", "json_documents", b"json_documents", "key", b"key", "labels", b"labels", "masked", b"masked", "origin", b"origin", "principal", b"principal", "principal_name", b"principal_name", "published_at_ms", b"published_at_ms", "release", b"release", "resolution", b"resolution", "review", b"review", "revision", b"revision", "secret", b"secret", "size_bytes", b"size_bytes", "stages", b"stages", "text_type", b"text_type", "type", b"type", "uses_gray", b"uses_gray", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__review: _TypeAlias = _typing.Literal["review"]  # noqa: Y015
     _WhichOneofArgType__review: _TypeAlias = _typing.Literal["_review", b"_review"]  # noqa: Y015
@@ -343,6 +375,7 @@ class ConfigOrigin(_message.Message):
     REVISION_FIELD_NUMBER: _builtins.int
     PRINCIPAL_FIELD_NUMBER: _builtins.int
     PUBLISHED_AT_MS_FIELD_NUMBER: _builtins.int
+    RELEASE_FIELD_NUMBER: _builtins.int
     region: _builtins.str
     """Its home."""
     version: _builtins.int
@@ -350,6 +383,8 @@ class ConfigOrigin(_message.Message):
     revision: _builtins.int
     principal: _builtins.str
     published_at_ms: _builtins.int
+    release: _builtins.int
+    """The id of its staged release there; 0 if none."""
     def __init__(
         self,
         *,
@@ -358,10 +393,11 @@ class ConfigOrigin(_message.Message):
         revision: _builtins.int = ...,
         principal: _builtins.str = ...,
         published_at_ms: _builtins.int = ...,
+        release: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["principal", b"principal", "published_at_ms", b"published_at_ms", "region", b"region", "revision", b"revision", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["principal", b"principal", "published_at_ms", b"published_at_ms", "region", b"region", "release", b"release", "revision", b"revision", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1121,8 +1157,11 @@ class ConfigSummary(_message.Message):
 
     ENTRY_FIELD_NUMBER: _builtins.int
     GRAY_VERSION_FIELD_NUMBER: _builtins.int
+    REVISION_FIELD_NUMBER: _builtins.int
     gray_version: _builtins.int
     """Number of the canary version; 0 if no canary release is active."""
+    revision: _builtins.int
+    """The revision at which a version of the entry was last created, promoted or aborted."""
     @_builtins.property
     def entry(self) -> Global___ConfigEntry:
         """The newest version, or the canary version if there is no other. It has no content and no labels."""
@@ -1132,10 +1171,11 @@ class ConfigSummary(_message.Message):
         *,
         entry: Global___ConfigEntry | None = ...,
         gray_version: _builtins.int = ...,
+        revision: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["entry", b"entry"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["entry", b"entry", "gray_version", b"gray_version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["entry", b"entry", "gray_version", b"gray_version", "revision", b"revision"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1736,6 +1776,7 @@ class ConfigPlanRequest(_message.Message):
     REQUEST_FIELD_NUMBER: _builtins.int
     OVERRIDE_FIELD_NUMBER: _builtins.int
     ALLOW_UNRESOLVED_FIELD_NUMBER: _builtins.int
+    STAGED_FIELD_NUMBER: _builtins.int
     ALLOW_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
@@ -1762,6 +1803,8 @@ class ConfigPlanRequest(_message.Message):
     """Plans every step for an emergency override, so that none needs approval."""
     allow_unresolved: _builtins.bool
     """As in ConfigApplyRequest."""
+    staged: _builtins.bool
+    """Plans the steps of a staged release: schemas come first, and either all changes need approval or none does."""
     @_builtins.property
     def source(self) -> Global___ConfigSource:
         """One part of the source, and its index from 0. Send the first part, and then the one that `missing_part` asks for."""
@@ -1786,11 +1829,12 @@ class ConfigPlanRequest(_message.Message):
         request: _builtins.bool = ...,
         override: _builtins.bool = ...,
         allow_unresolved: _builtins.bool = ...,
+        staged: _builtins.bool = ...,
         allow: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_source", b"_source", "source", b"source"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_source", b"_source", "allow", b"allow", "allow_unresolved", b"allow_unresolved", "force", b"force", "mode", b"mode", "namespace", b"namespace", "offset", b"offset", "override", b"override", "part", b"part", "parts", b"parts", "plan_id", b"plan_id", "prune", b"prune", "request", b"request", "source", b"source", "upload_id", b"upload_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_source", b"_source", "allow", b"allow", "allow_unresolved", b"allow_unresolved", "force", b"force", "mode", b"mode", "namespace", b"namespace", "offset", b"offset", "override", b"override", "part", b"part", "parts", b"parts", "plan_id", b"plan_id", "prune", b"prune", "request", b"request", "source", b"source", "staged", b"staged", "upload_id", b"upload_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__source: _TypeAlias = _typing.Literal["source"]  # noqa: Y015
     _WhichOneofArgType__source: _TypeAlias = _typing.Literal["_source", b"_source"]  # noqa: Y015
@@ -1812,6 +1856,8 @@ class ConfigPlanResponse(_message.Message):
     UNCHANGED_FIELD_NUMBER: _builtins.int
     WARNINGS_FIELD_NUMBER: _builtins.int
     SEPARATE_REQUESTS_FIELD_NUMBER: _builtins.int
+    STAGED_FIELD_NUMBER: _builtins.int
+    RELEASE_FIELD_NUMBER: _builtins.int
     missing_part: _builtins.int
     """The member lacks this part of the source. No other field is set."""
     pending: _builtins.bool
@@ -1824,6 +1870,10 @@ class ConfigPlanResponse(_message.Message):
     """The number of selected entries that are the same in the source and the namespace."""
     separate_requests: _builtins.bool
     """The feature level is below 13, so submit the schemas, drafts and deletions of a step as separate change requests."""
+    staged: _builtins.bool
+    """Confirms `staged`. A member below feature level 15 ignores that field and `ConfigApplyRequest.release`, and never sets this one."""
+    release: _builtins.int
+    """With `staged`: the id of the unfinished release that has this plan; 0 if there is none."""
     @_builtins.property
     def header(self) -> _common_pb2.ResponseHeader: ...
     @_builtins.property
@@ -1851,10 +1901,12 @@ class ConfigPlanResponse(_message.Message):
         unchanged: _builtins.int = ...,
         warnings: _abc.Iterable[_builtins.str] | None = ...,
         separate_requests: _builtins.bool = ...,
+        staged: _builtins.bool = ...,
+        release: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_missing_part", b"_missing_part", "header", b"header", "missing_part", b"missing_part"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_missing_part", b"_missing_part", "header", b"header", "items", b"items", "missing_part", b"missing_part", "more", b"more", "pending", b"pending", "plan_id", b"plan_id", "separate_requests", b"separate_requests", "steps", b"steps", "unchanged", b"unchanged", "warnings", b"warnings"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_missing_part", b"_missing_part", "header", b"header", "items", b"items", "missing_part", b"missing_part", "more", b"more", "pending", b"pending", "plan_id", b"plan_id", "release", b"release", "separate_requests", b"separate_requests", "staged", b"staged", "steps", b"steps", "unchanged", b"unchanged", "warnings", b"warnings"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__missing_part: _TypeAlias = _typing.Literal["missing_part"]  # noqa: Y015
     _WhichOneofArgType__missing_part: _TypeAlias = _typing.Literal["_missing_part", b"_missing_part"]  # noqa: Y015
@@ -1999,6 +2051,8 @@ class ConfigApplyRequest(_message.Message):
     DRAFTS_FIELD_NUMBER: _builtins.int
     DELETIONS_FIELD_NUMBER: _builtins.int
     SCHEMAS_FIELD_NUMBER: _builtins.int
+    RESTORATIONS_FIELD_NUMBER: _builtins.int
+    RELEASE_FIELD_NUMBER: _builtins.int
     AUTHOR_FIELD_NUMBER: _builtins.int
     COMMENT_FIELD_NUMBER: _builtins.int
     FORCE_FIELD_NUMBER: _builtins.int
@@ -2023,12 +2077,18 @@ class ConfigApplyRequest(_message.Message):
 
     @_builtins.property
     def drafts(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigDraft]:
-        """The three lists have 1 to 256 changes in all. An entry appears at most once, and so does a schema."""
+        """The lists have 1 to 256 changes in all. An entry appears at most once, and so does a schema."""
 
     @_builtins.property
     def deletions(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigDeletion]: ...
     @_builtins.property
     def schemas(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigSchemaChange]: ...
+    @_builtins.property
+    def restorations(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigRestoration]: ...
+    @_builtins.property
+    def release(self) -> Global___ConfigReleaseStep:
+        """Makes the changes a step of a staged release. No subscriber gets them until all its steps have been applied."""
+
     @_builtins.property
     def allow(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """As in ConfigPublishRequest."""
@@ -2041,6 +2101,8 @@ class ConfigApplyRequest(_message.Message):
         drafts: _abc.Iterable[Global___ConfigDraft] | None = ...,
         deletions: _abc.Iterable[Global___ConfigDeletion] | None = ...,
         schemas: _abc.Iterable[Global___ConfigSchemaChange] | None = ...,
+        restorations: _abc.Iterable[Global___ConfigRestoration] | None = ...,
+        release: Global___ConfigReleaseStep | None = ...,
         author: _builtins.str = ...,
         comment: _builtins.str = ...,
         force: _builtins.bool = ...,
@@ -2049,15 +2111,51 @@ class ConfigApplyRequest(_message.Message):
         override_reason: _builtins.str = ...,
         allow: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "_release", b"_release", "operation", b"operation", "release", b"release"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "allow", b"allow", "allow_unresolved", b"allow_unresolved", "author", b"author", "comment", b"comment", "deletions", b"deletions", "drafts", b"drafts", "force", b"force", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "schemas", b"schemas"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "_release", b"_release", "allow", b"allow", "allow_unresolved", b"allow_unresolved", "author", b"author", "comment", b"comment", "deletions", b"deletions", "drafts", b"drafts", "force", b"force", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "release", b"release", "restorations", b"restorations", "schemas", b"schemas"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
     _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    _WhichOneofReturnType__release: _TypeAlias = _typing.Literal["release"]  # noqa: Y015
+    _WhichOneofArgType__release: _TypeAlias = _typing.Literal["_release", b"_release"]  # noqa: Y015
+    @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__release) -> _WhichOneofReturnType__release | None: ...
 
 Global___ConfigApplyRequest: _TypeAlias = ConfigApplyRequest  # noqa: Y015
+
+@_typing.final
+class ConfigRestoration(_message.Message):
+    """Publishes the content of an old version again, as Rollback does."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KEY_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    EXPECTED_VERSION_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
+    expected_version: _builtins.int
+    """As in ConfigDraft."""
+    @_builtins.property
+    def key(self) -> Global___ConfigKey: ...
+    def __init__(
+        self,
+        *,
+        key: Global___ConfigKey | None = ...,
+        version: _builtins.int = ...,
+        expected_version: _builtins.int | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "expected_version", b"expected_version", "key", b"key"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "expected_version", b"expected_version", "key", b"key", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__expected_version: _TypeAlias = _typing.Literal["expected_version"]  # noqa: Y015
+    _WhichOneofArgType__expected_version: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__expected_version) -> _WhichOneofReturnType__expected_version | None: ...
+
+Global___ConfigRestoration: _TypeAlias = ConfigRestoration  # noqa: Y015
 
 @_typing.final
 class ConfigSchemaChange(_message.Message):
@@ -2101,11 +2199,14 @@ class ConfigApplyResponse(_message.Message):
     HEADER_FIELD_NUMBER: _builtins.int
     OUTCOMES_FIELD_NUMBER: _builtins.int
     WARNINGS_FIELD_NUMBER: _builtins.int
+    RELEASE_FIELD_NUMBER: _builtins.int
+    release: _builtins.int
+    """The id of the staged release; 0 if the request has none."""
     @_builtins.property
     def header(self) -> _common_pb2.ResponseHeader: ...
     @_builtins.property
     def outcomes(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigOutcome]:
-        """The drafts and then the deletions, in the order of the request."""
+        """The drafts, the restorations and then the deletions, in the order of the request."""
 
     @_builtins.property
     def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
@@ -2115,14 +2216,511 @@ class ConfigApplyResponse(_message.Message):
         header: _common_pb2.ResponseHeader | None = ...,
         outcomes: _abc.Iterable[Global___ConfigOutcome] | None = ...,
         warnings: _abc.Iterable[_builtins.str] | None = ...,
+        release: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "outcomes", b"outcomes", "warnings", b"warnings"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "outcomes", b"outcomes", "release", b"release", "warnings", b"warnings"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___ConfigApplyResponse: _TypeAlias = ConfigApplyResponse  # noqa: Y015
+
+@_typing.final
+class ConfigStages(_message.Message):
+    """How a staged release reaches its subscribers."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    STAGES_FIELD_NUMBER: _builtins.int
+    SOAK_MS_FIELD_NUMBER: _builtins.int
+    GATED_FIELD_NUMBER: _builtins.int
+    soak_ms: _builtins.int
+    """How long the instances of each stage must run the release and stay healthy, up to 7 days."""
+    gated: _builtins.bool
+    """After its soak time, each stage also waits for DecideRelease."""
+    @_builtins.property
+    def stages(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigStage]:
+        """At most 20, and the last one has `percent` 100. Without stages, all subscribers get the release at once, unchecked."""
+
+    def __init__(
+        self,
+        *,
+        stages: _abc.Iterable[Global___ConfigStage] | None = ...,
+        soak_ms: _builtins.int = ...,
+        gated: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["gated", b"gated", "soak_ms", b"soak_ms", "stages", b"stages"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfigStages: _TypeAlias = ConfigStages  # noqa: Y015
+
+@_typing.final
+class ConfigStage(_message.Message):
+    """The size of a stage, including the instances of the earlier stages."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    PERCENT_FIELD_NUMBER: _builtins.int
+    instances: _builtins.int
+    """This many subscribers of each changed entry, 1 to 10000."""
+    percent: _builtins.int
+    """This share of each service's subscribers of each changed entry, rounded up; 1 to 100."""
+    def __init__(
+        self,
+        *,
+        instances: _builtins.int = ...,
+        percent: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["instances", b"instances", "percent", b"percent", "size", b"size"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["instances", b"instances", "percent", b"percent", "size", b"size"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType_size: _TypeAlias = _typing.Literal["instances", "percent"]  # noqa: Y015
+    _WhichOneofArgType_size: _TypeAlias = _typing.Literal["size", b"size"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_size) -> _WhichOneofReturnType_size | None: ...
+
+Global___ConfigStage: _TypeAlias = ConfigStage  # noqa: Y015
+
+@_typing.final
+class ConfigReleaseStep(_message.Message):
+    """One call of Apply within a staged release."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    RELEASE_FIELD_NUMBER: _builtins.int
+    STEP_FIELD_NUMBER: _builtins.int
+    STEPS_FIELD_NUMBER: _builtins.int
+    STAGES_FIELD_NUMBER: _builtins.int
+    PLAN_ID_FIELD_NUMBER: _builtins.int
+    release: _builtins.int
+    """The id that the first step has returned; 0 in the first step."""
+    step: _builtins.int
+    """The index of this step from 0, and the number of steps, 1 to 40. A change request must hold the only step."""
+    steps: _builtins.int
+    plan_id: _builtins.str
+    @_builtins.property
+    def stages(self) -> Global___ConfigStages:
+        """These two fields count only in the first step. With the plan's id, a later Plan finds the release."""
+
+    def __init__(
+        self,
+        *,
+        release: _builtins.int = ...,
+        step: _builtins.int = ...,
+        steps: _builtins.int = ...,
+        stages: Global___ConfigStages | None = ...,
+        plan_id: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["stages", b"stages"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["plan_id", b"plan_id", "release", b"release", "stages", b"stages", "step", b"step", "steps", b"steps"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfigReleaseStep: _TypeAlias = ConfigReleaseStep  # noqa: Y015
+
+@_typing.final
+class ConfigRelease(_message.Message):
+    """Changes of entries and schemas that reach their subscribers together, stage by stage. The leader advances the release."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    class _State:
+        ValueType = _typing.NewType("ValueType", _builtins.int)
+        V: _TypeAlias = ValueType  # noqa: Y015
+
+    class _StateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[ConfigRelease._State.ValueType], _builtins.type):
+        DESCRIPTOR: _descriptor.EnumDescriptor
+        STATE_UNSPECIFIED: ConfigRelease._State.ValueType  # 0
+        """Not set."""
+        STATE_PREPARING: ConfigRelease._State.ValueType  # 1
+        """Some of its steps have not been applied yet."""
+        STATE_RUNNING: ConfigRelease._State.ValueType  # 2
+        """The instances of the current stage get its versions, as canary versions."""
+        STATE_PROMOTING: ConfigRelease._State.ValueType  # 3
+        """Every stage has passed, and its versions are becoming the newest ones."""
+        STATE_RELEASED: ConfigRelease._State.ValueType  # 4
+        STATE_ABORTING: ConfigRelease._State.ValueType  # 5
+        """All subscribers get the old versions again, and its canary releases are being removed."""
+        STATE_ABORTED: ConfigRelease._State.ValueType  # 6
+
+    class State(_State, metaclass=_StateEnumTypeWrapper):
+        """The phases of a release. It ends as RELEASED or ABORTED."""
+
+    STATE_UNSPECIFIED: ConfigRelease.State.ValueType  # 0
+    """Not set."""
+    STATE_PREPARING: ConfigRelease.State.ValueType  # 1
+    """Some of its steps have not been applied yet."""
+    STATE_RUNNING: ConfigRelease.State.ValueType  # 2
+    """The instances of the current stage get its versions, as canary versions."""
+    STATE_PROMOTING: ConfigRelease.State.ValueType  # 3
+    """Every stage has passed, and its versions are becoming the newest ones."""
+    STATE_RELEASED: ConfigRelease.State.ValueType  # 4
+    STATE_ABORTING: ConfigRelease.State.ValueType  # 5
+    """All subscribers get the old versions again, and its canary releases are being removed."""
+    STATE_ABORTED: ConfigRelease.State.ValueType  # 6
+
+    ID_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    STAGES_FIELD_NUMBER: _builtins.int
+    STAGE_FIELD_NUMBER: _builtins.int
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    STATUS_FIELD_NUMBER: _builtins.int
+    AWAITS_GATE_FIELD_NUMBER: _builtins.int
+    GATE_PASSED_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_FIELD_NUMBER: _builtins.int
+    AUTHOR_FIELD_NUMBER: _builtins.int
+    COMMENT_FIELD_NUMBER: _builtins.int
+    STARTED_AT_MS_FIELD_NUMBER: _builtins.int
+    UPDATED_AT_MS_FIELD_NUMBER: _builtins.int
+    PLAN_ID_FIELD_NUMBER: _builtins.int
+    STEPS_FIELD_NUMBER: _builtins.int
+    APPLIED_STEPS_FIELD_NUMBER: _builtins.int
+    ENDED_STEPS_FIELD_NUMBER: _builtins.int
+    GROUPS_FIELD_NUMBER: _builtins.int
+    ALLOWS_UNCHECKED_FIELD_NUMBER: _builtins.int
+    REGIONS_FIELD_NUMBER: _builtins.int
+    HOME_FIELD_NUMBER: _builtins.int
+    id: _builtins.int
+    state: Global___ConfigRelease.State.ValueType
+    stage: _builtins.int
+    """The current stage, counted from 1; 0 before the first one."""
+    status: _builtins.str
+    """What the release is waiting for, or why it was aborted."""
+    awaits_gate: _builtins.bool
+    """The stage has passed the health gate, and waits for DecideRelease."""
+    gate_passed: _builtins.int
+    """The last stage that has passed the client's gate."""
+    principal: _builtins.str
+    """As in ConfigEntry."""
+    author: _builtins.str
+    comment: _builtins.str
+    started_at_ms: _builtins.int
+    """By the leader's clock, in ms since 1970."""
+    updated_at_ms: _builtins.int
+    plan_id: _builtins.str
+    """As in ConfigReleaseStep."""
+    steps: _builtins.int
+    applied_steps: _builtins.int
+    """How many steps have been applied, and how many have been promoted or aborted."""
+    ended_steps: _builtins.int
+    allows_unchecked: _builtins.bool
+    """It is promoted even if no instance subscribes to its entries, because its request has allowed the harm "unchecked"."""
+    home: _builtins.str
+    """The region that it is copied from; empty if it started here."""
+    @_builtins.property
+    def stages(self) -> Global___ConfigStages: ...
+    @_builtins.property
+    def instances(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigReleaseInstance]:
+        """The instances that must pass the stage. Before the last stage, no others get the release."""
+
+    @_builtins.property
+    def groups(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The groups that it changes."""
+
+    @_builtins.property
+    def regions(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigRegionRelease]:
+        """Its state in the regions that copy its groups and have been in contact since it started."""
+
+    def __init__(
+        self,
+        *,
+        id: _builtins.int = ...,
+        state: Global___ConfigRelease.State.ValueType = ...,
+        stages: Global___ConfigStages | None = ...,
+        stage: _builtins.int = ...,
+        instances: _abc.Iterable[Global___ConfigReleaseInstance] | None = ...,
+        status: _builtins.str = ...,
+        awaits_gate: _builtins.bool = ...,
+        gate_passed: _builtins.int = ...,
+        principal: _builtins.str = ...,
+        author: _builtins.str = ...,
+        comment: _builtins.str = ...,
+        started_at_ms: _builtins.int = ...,
+        updated_at_ms: _builtins.int = ...,
+        plan_id: _builtins.str = ...,
+        steps: _builtins.int = ...,
+        applied_steps: _builtins.int = ...,
+        ended_steps: _builtins.int = ...,
+        groups: _abc.Iterable[_builtins.str] | None = ...,
+        allows_unchecked: _builtins.bool = ...,
+        regions: _abc.Iterable[Global___ConfigRegionRelease] | None = ...,
+        home: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["stages", b"stages"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["allows_unchecked", b"allows_unchecked", "applied_steps", b"applied_steps", "author", b"author", "awaits_gate", b"awaits_gate", "comment", b"comment", "ended_steps", b"ended_steps", "gate_passed", b"gate_passed", "groups", b"groups", "home", b"home", "id", b"id", "instances", b"instances", "plan_id", b"plan_id", "principal", b"principal", "regions", b"regions", "stage", b"stage", "stages", b"stages", "started_at_ms", b"started_at_ms", "state", b"state", "status", b"status", "steps", b"steps", "updated_at_ms", b"updated_at_ms"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfigRelease: _TypeAlias = ConfigRelease  # noqa: Y015
+
+@_typing.final
+class ConfigReleaseInstance(_message.Message):
+    """An instance of a stage, as it was when the stage began."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ID_FIELD_NUMBER: _builtins.int
+    HEALTH_FIELD_NUMBER: _builtins.int
+    READY_FIELD_NUMBER: _builtins.int
+    id: _builtins.str
+    health: Global___ConfigHealth.ValueType
+    ready: _builtins.bool
+    """Whether it was running its versions, and was not failing."""
+    def __init__(
+        self,
+        *,
+        id: _builtins.str = ...,
+        health: Global___ConfigHealth.ValueType = ...,
+        ready: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["health", b"health", "id", b"id", "ready", b"ready"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfigReleaseInstance: _TypeAlias = ConfigReleaseInstance  # noqa: Y015
+
+@_typing.final
+class ConfigRegionRelease(_message.Message):
+    """The state of a release in a region that copies it."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REGION_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    STATUS_FIELD_NUMBER: _builtins.int
+    region: _builtins.str
+    state: Global___ConfigRelease.State.ValueType
+    """Not set until that region has received the release."""
+    status: _builtins.str
+    def __init__(
+        self,
+        *,
+        region: _builtins.str = ...,
+        state: Global___ConfigRelease.State.ValueType = ...,
+        status: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["region", b"region", "state", b"state", "status", b"status"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfigRegionRelease: _TypeAlias = ConfigRegionRelease  # noqa: Y015
+
+@_typing.final
+class ConfigReleaseChange(_message.Message):
+    """One change of a staged release."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KEY_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    PREVIOUS_VERSION_FIELD_NUMBER: _builtins.int
+    PREVIOUS_BYTES_FIELD_NUMBER: _builtins.int
+    DELETION_FIELD_NUMBER: _builtins.int
+    SCHEMA_FIELD_NUMBER: _builtins.int
+    PREVIOUS_SCHEMA_FIELD_NUMBER: _builtins.int
+    PREVIOUS_REVISION_FIELD_NUMBER: _builtins.int
+    version: _builtins.int
+    """For an entry: the version that the release creates, and the one that it replaces, or 0 if the entry is new."""
+    previous_version: _builtins.int
+    previous_bytes: _builtins.int
+    """The size of the replaced content, or an upper bound if it is secret."""
+    deletion: _builtins.bool
+    schema: _builtins.bytes
+    """Set for a schema, which is attached when the release is promoted. Empty detaches it."""
+    previous_schema: _builtins.bytes
+    """The schema that it replaces, and the revision of that one; empty and 0 if there is none."""
+    previous_revision: _builtins.int
+    @_builtins.property
+    def key(self) -> Global___ConfigKey:
+        """The name is empty for the schema of a group."""
+
+    def __init__(
+        self,
+        *,
+        key: Global___ConfigKey | None = ...,
+        version: _builtins.int = ...,
+        previous_version: _builtins.int = ...,
+        previous_bytes: _builtins.int = ...,
+        deletion: _builtins.bool = ...,
+        schema: _builtins.bytes | None = ...,
+        previous_schema: _builtins.bytes = ...,
+        previous_revision: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_schema", b"_schema", "key", b"key", "schema", b"schema"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_schema", b"_schema", "deletion", b"deletion", "key", b"key", "previous_bytes", b"previous_bytes", "previous_revision", b"previous_revision", "previous_schema", b"previous_schema", "previous_version", b"previous_version", "schema", b"schema", "version", b"version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__schema: _TypeAlias = _typing.Literal["schema"]  # noqa: Y015
+    _WhichOneofArgType__schema: _TypeAlias = _typing.Literal["_schema", b"_schema"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__schema) -> _WhichOneofReturnType__schema | None: ...
+
+Global___ConfigReleaseChange: _TypeAlias = ConfigReleaseChange  # noqa: Y015
+
+@_typing.final
+class ConfigListReleasesRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    """Namespace; empty means "default"."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
+    def __init__(
+        self,
+        *,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["namespace", b"namespace", "read", b"read"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfigListReleasesRequest: _TypeAlias = ConfigListReleasesRequest  # noqa: Y015
+
+@_typing.final
+class ConfigListReleasesResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: _builtins.int
+    RELEASES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def releases(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigRelease]:
+        """The unfinished releases and the last 100 others, without their instances."""
+
+    def __init__(
+        self,
+        *,
+        header: _common_pb2.ResponseHeader | None = ...,
+        releases: _abc.Iterable[Global___ConfigRelease] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "releases", b"releases"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfigListReleasesResponse: _TypeAlias = ConfigListReleasesResponse  # noqa: Y015
+
+@_typing.final
+class ConfigGetReleaseRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    ID_FIELD_NUMBER: _builtins.int
+    STEP_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    """Namespace; empty means "default"."""
+    id: _builtins.int
+    step: _builtins.int
+    """Also returns the changes of the step with this index."""
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions: ...
+    def __init__(
+        self,
+        *,
+        namespace: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+        id: _builtins.int = ...,
+        step: _builtins.int | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_step", b"_step", "read", b"read", "step", b"step"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_step", b"_step", "id", b"id", "namespace", b"namespace", "read", b"read", "step", b"step"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__step: _TypeAlias = _typing.Literal["step"]  # noqa: Y015
+    _WhichOneofArgType__step: _TypeAlias = _typing.Literal["_step", b"_step"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__step) -> _WhichOneofReturnType__step | None: ...
+
+Global___ConfigGetReleaseRequest: _TypeAlias = ConfigGetReleaseRequest  # noqa: Y015
+
+@_typing.final
+class ConfigDecideReleaseRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    OPERATION_FIELD_NUMBER: _builtins.int
+    ID_FIELD_NUMBER: _builtins.int
+    ABORT_FIELD_NUMBER: _builtins.int
+    PASS_STAGE_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    """Namespace; empty means "default"."""
+    id: _builtins.int
+    abort: _builtins.str
+    """Aborts the release for this reason."""
+    pass_stage: _builtins.int
+    """This stage, counted from 1, has passed the client's gate."""
+    @_builtins.property
+    def operation(self) -> _common_pb2.OperationId:
+        """Optional idempotency key that makes retries safe."""
+
+    def __init__(
+        self,
+        *,
+        namespace: _builtins.str = ...,
+        operation: _common_pb2.OperationId | None = ...,
+        id: _builtins.int = ...,
+        abort: _builtins.str = ...,
+        pass_stage: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "abort", b"abort", "decision", b"decision", "operation", b"operation", "pass_stage", b"pass_stage"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "abort", b"abort", "decision", b"decision", "id", b"id", "namespace", b"namespace", "operation", b"operation", "pass_stage", b"pass_stage"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
+    _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    _WhichOneofReturnType_decision: _TypeAlias = _typing.Literal["abort", "pass_stage"]  # noqa: Y015
+    _WhichOneofArgType_decision: _TypeAlias = _typing.Literal["decision", b"decision"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType_decision) -> _WhichOneofReturnType_decision | None: ...
+
+Global___ConfigDecideReleaseRequest: _TypeAlias = ConfigDecideReleaseRequest  # noqa: Y015
+
+@_typing.final
+class ConfigReleaseResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: _builtins.int
+    RELEASE_FIELD_NUMBER: _builtins.int
+    CHANGES_FIELD_NUMBER: _builtins.int
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def release(self) -> Global___ConfigRelease: ...
+    @_builtins.property
+    def changes(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigReleaseChange]: ...
+    def __init__(
+        self,
+        *,
+        header: _common_pb2.ResponseHeader | None = ...,
+        release: Global___ConfigRelease | None = ...,
+        changes: _abc.Iterable[Global___ConfigReleaseChange] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "release", b"release"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["changes", b"changes", "header", b"header", "release", b"release"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfigReleaseResponse: _TypeAlias = ConfigReleaseResponse  # noqa: Y015
 
 @_typing.final
 class ConfigPurgeRequest(_message.Message):
@@ -2928,6 +3526,7 @@ class ConfigGray(_message.Message):
     AUTO_ABORT_FIELD_NUMBER: _builtins.int
     REJECTED_BY_FIELD_NUMBER: _builtins.int
     REJECTIONS_FROM_FIELD_NUMBER: _builtins.int
+    RELEASE_FIELD_NUMBER: _builtins.int
     version: _builtins.int
     """The version that the selected instances see."""
     newest_version: _builtins.int
@@ -2937,6 +3536,8 @@ class ConfigGray(_message.Message):
     started_at_ms: _builtins.int
     auto_abort: _builtins.int
     """The release is aborted once this many instances have rejected its version; 0 means never."""
+    release: _builtins.int
+    """The id of the staged release that the version belongs to; 0 if none. That release selects the instances, and `rule` is empty."""
     @_builtins.property
     def key(self) -> Global___ConfigKey: ...
     @_builtins.property
@@ -2966,10 +3567,11 @@ class ConfigGray(_message.Message):
         auto_abort: _builtins.int = ...,
         rejected_by: _abc.Iterable[_builtins.str] | None = ...,
         rejections_from: _abc.Iterable[_builtins.str] | None = ...,
+        release: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "rule", b"rule"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["author", b"author", "auto_abort", b"auto_abort", "comment", b"comment", "key", b"key", "newest_version", b"newest_version", "rejected_by", b"rejected_by", "rejections_from", b"rejections_from", "rule", b"rule", "started_at_ms", b"started_at_ms", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["author", b"author", "auto_abort", b"auto_abort", "comment", b"comment", "key", b"key", "newest_version", b"newest_version", "rejected_by", b"rejected_by", "rejections_from", b"rejections_from", "release", b"release", "rule", b"rule", "started_at_ms", b"started_at_ms", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3307,6 +3909,8 @@ class ConfigReceipt(_message.Message):
     ACKNOWLEDGED_AT_MS_FIELD_NUMBER: _builtins.int
     FAILURE_FIELD_NUMBER: _builtins.int
     MEANT_VERSION_FIELD_NUMBER: _builtins.int
+    HEALTH_FIELD_NUMBER: _builtins.int
+    STREAM_ID_FIELD_NUMBER: _builtins.int
     member: _builtins.str
     """Member that serves the subscriber."""
     sent_version: _builtins.int
@@ -3323,6 +3927,9 @@ class ConfigReceipt(_message.Message):
     """
     meant_version: _builtins.int
     """The target version, which the subscriber should run now; 0 if the entry does not exist for it."""
+    health: Global___ConfigHealth.ValueType
+    stream_id: _builtins.int
+    """A random number that identifies the subscription. It changes when the subscriber reconnects."""
     @_builtins.property
     def instance(self) -> Global___ConfigInstance: ...
     def __init__(
@@ -3335,10 +3942,12 @@ class ConfigReceipt(_message.Message):
         acknowledged_at_ms: _builtins.int = ...,
         failure: _builtins.str = ...,
         meant_version: _builtins.int = ...,
+        health: Global___ConfigHealth.ValueType = ...,
+        stream_id: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["instance", b"instance"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["acknowledged_at_ms", b"acknowledged_at_ms", "failure", b"failure", "instance", b"instance", "meant_version", b"meant_version", "member", b"member", "running_version", b"running_version", "sent_version", b"sent_version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["acknowledged_at_ms", b"acknowledged_at_ms", "failure", b"failure", "health", b"health", "instance", b"instance", "meant_version", b"meant_version", "member", b"member", "running_version", b"running_version", "sent_version", b"sent_version", "stream_id", b"stream_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

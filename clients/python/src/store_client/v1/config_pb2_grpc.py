@@ -144,6 +144,21 @@ class ConfigStub:
                 request_serializer=store_dot_v1_dot_config__pb2.ConfigListGraysRequest.SerializeToString,
                 response_deserializer=store_dot_v1_dot_config__pb2.ConfigListGraysResponse.FromString,
                 _registered_method=True)
+        self.ListReleases = channel.unary_unary(
+                '/store.v1.Config/ListReleases',
+                request_serializer=store_dot_v1_dot_config__pb2.ConfigListReleasesRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_config__pb2.ConfigListReleasesResponse.FromString,
+                _registered_method=True)
+        self.GetRelease = channel.unary_unary(
+                '/store.v1.Config/GetRelease',
+                request_serializer=store_dot_v1_dot_config__pb2.ConfigGetReleaseRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_config__pb2.ConfigReleaseResponse.FromString,
+                _registered_method=True)
+        self.DecideRelease = channel.unary_unary(
+                '/store.v1.Config/DecideRelease',
+                request_serializer=store_dot_v1_dot_config__pb2.ConfigDecideReleaseRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_config__pb2.ConfigReleaseResponse.FromString,
+                _registered_method=True)
         self.Receipts = channel.unary_unary(
                 '/store.v1.Config/Receipts',
                 request_serializer=store_dot_v1_dot_config__pb2.ConfigReceiptsRequest.SerializeToString,
@@ -350,6 +365,28 @@ class ConfigServicer:
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def ListReleases(self, request, context):
+        """Lists the staged releases whose entries the caller may read, newest first. Apply starts one.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def GetRelease(self, request, context):
+        """Reads a staged release. Fails with NOT_FOUND/GRAY_NOT_FOUND if it does not exist, or if the caller may not read its entries.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def DecideRelease(self, request, context):
+        """Aborts a staged release, or reports that its stage has passed the client's gate. Needs write permission on its entries.
+        Fails with ABORTED/VERSION_CONFLICT if the release is past that point.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
     def Receipts(self, request, context):
         """Returns the rollout status of an entry: the version that each subscriber runs. The server queries all members, and
         lists those that did not respond or are behind. Every other member has applied everything that was published before
@@ -495,6 +532,21 @@ def add_ConfigServicer_to_server(servicer, server):
                     servicer.ListGrays,
                     request_deserializer=store_dot_v1_dot_config__pb2.ConfigListGraysRequest.FromString,
                     response_serializer=store_dot_v1_dot_config__pb2.ConfigListGraysResponse.SerializeToString,
+            ),
+            'ListReleases': grpc.unary_unary_rpc_method_handler(
+                    servicer.ListReleases,
+                    request_deserializer=store_dot_v1_dot_config__pb2.ConfigListReleasesRequest.FromString,
+                    response_serializer=store_dot_v1_dot_config__pb2.ConfigListReleasesResponse.SerializeToString,
+            ),
+            'GetRelease': grpc.unary_unary_rpc_method_handler(
+                    servicer.GetRelease,
+                    request_deserializer=store_dot_v1_dot_config__pb2.ConfigGetReleaseRequest.FromString,
+                    response_serializer=store_dot_v1_dot_config__pb2.ConfigReleaseResponse.SerializeToString,
+            ),
+            'DecideRelease': grpc.unary_unary_rpc_method_handler(
+                    servicer.DecideRelease,
+                    request_deserializer=store_dot_v1_dot_config__pb2.ConfigDecideReleaseRequest.FromString,
+                    response_serializer=store_dot_v1_dot_config__pb2.ConfigReleaseResponse.SerializeToString,
             ),
             'Receipts': grpc.unary_unary_rpc_method_handler(
                     servicer.Receipts,
@@ -1111,6 +1163,87 @@ class Config:
             '/store.v1.Config/ListGrays',
             store_dot_v1_dot_config__pb2.ConfigListGraysRequest.SerializeToString,
             store_dot_v1_dot_config__pb2.ConfigListGraysResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ListReleases(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/store.v1.Config/ListReleases',
+            store_dot_v1_dot_config__pb2.ConfigListReleasesRequest.SerializeToString,
+            store_dot_v1_dot_config__pb2.ConfigListReleasesResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def GetRelease(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/store.v1.Config/GetRelease',
+            store_dot_v1_dot_config__pb2.ConfigGetReleaseRequest.SerializeToString,
+            store_dot_v1_dot_config__pb2.ConfigReleaseResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def DecideRelease(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/store.v1.Config/DecideRelease',
+            store_dot_v1_dot_config__pb2.ConfigDecideReleaseRequest.SerializeToString,
+            store_dot_v1_dot_config__pb2.ConfigReleaseResponse.FromString,
             options,
             channel_credentials,
             insecure,

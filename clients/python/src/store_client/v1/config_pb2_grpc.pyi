@@ -124,6 +124,14 @@ class ConfigStub:
     """
     ListGrays: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigListGraysRequest, _config_pb2.ConfigListGraysResponse]
     """Lists the active canary releases."""
+    ListReleases: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigListReleasesRequest, _config_pb2.ConfigListReleasesResponse]
+    """Lists the staged releases whose entries the caller may read, newest first. Apply starts one."""
+    GetRelease: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigGetReleaseRequest, _config_pb2.ConfigReleaseResponse]
+    """Reads a staged release. Fails with NOT_FOUND/GRAY_NOT_FOUND if it does not exist, or if the caller may not read its entries."""
+    DecideRelease: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigDecideReleaseRequest, _config_pb2.ConfigReleaseResponse]
+    """Aborts a staged release, or reports that its stage has passed the client's gate. Needs write permission on its entries.
+    Fails with ABORTED/VERSION_CONFLICT if the release is past that point.
+    """
     Receipts: _grpc.UnaryUnaryMultiCallable[_config_pb2.ConfigReceiptsRequest, _config_pb2.ConfigReceiptsResponse]
     """Returns the rollout status of an entry: the version that each subscriber runs. The server queries all members, and
     lists those that did not respond or are behind. Every other member has applied everything that was published before
@@ -231,6 +239,14 @@ class ConfigAsyncStub(ConfigStub):
     """
     ListGrays: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigListGraysRequest, _config_pb2.ConfigListGraysResponse]  # type: ignore[assignment]
     """Lists the active canary releases."""
+    ListReleases: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigListReleasesRequest, _config_pb2.ConfigListReleasesResponse]  # type: ignore[assignment]
+    """Lists the staged releases whose entries the caller may read, newest first. Apply starts one."""
+    GetRelease: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigGetReleaseRequest, _config_pb2.ConfigReleaseResponse]  # type: ignore[assignment]
+    """Reads a staged release. Fails with NOT_FOUND/GRAY_NOT_FOUND if it does not exist, or if the caller may not read its entries."""
+    DecideRelease: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigDecideReleaseRequest, _config_pb2.ConfigReleaseResponse]  # type: ignore[assignment]
+    """Aborts a staged release, or reports that its stage has passed the client's gate. Needs write permission on its entries.
+    Fails with ABORTED/VERSION_CONFLICT if the release is past that point.
+    """
     Receipts: _aio.UnaryUnaryMultiCallable[_config_pb2.ConfigReceiptsRequest, _config_pb2.ConfigReceiptsResponse]  # type: ignore[assignment]
     """Returns the rollout status of an entry: the version that each subscriber runs. The server queries all members, and
     lists those that did not respond or are behind. Every other member has applied everything that was published before
@@ -467,6 +483,32 @@ class ConfigServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_config_pb2.ConfigListGraysResponse, _abc.Awaitable[_config_pb2.ConfigListGraysResponse]]:
         """Lists the active canary releases."""
+
+    @_abc_1.abstractmethod
+    def ListReleases(
+        self,
+        request: _config_pb2.ConfigListReleasesRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigListReleasesResponse, _abc.Awaitable[_config_pb2.ConfigListReleasesResponse]]:
+        """Lists the staged releases whose entries the caller may read, newest first. Apply starts one."""
+
+    @_abc_1.abstractmethod
+    def GetRelease(
+        self,
+        request: _config_pb2.ConfigGetReleaseRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigReleaseResponse, _abc.Awaitable[_config_pb2.ConfigReleaseResponse]]:
+        """Reads a staged release. Fails with NOT_FOUND/GRAY_NOT_FOUND if it does not exist, or if the caller may not read its entries."""
+
+    @_abc_1.abstractmethod
+    def DecideRelease(
+        self,
+        request: _config_pb2.ConfigDecideReleaseRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_config_pb2.ConfigReleaseResponse, _abc.Awaitable[_config_pb2.ConfigReleaseResponse]]:
+        """Aborts a staged release, or reports that its stage has passed the client's gate. Needs write permission on its entries.
+        Fails with ABORTED/VERSION_CONFLICT if the release is past that point.
+        """
 
     @_abc_1.abstractmethod
     def Receipts(

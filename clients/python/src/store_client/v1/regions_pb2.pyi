@@ -786,6 +786,27 @@ Global___RegionDescribeResponse: _TypeAlias = RegionDescribeResponse  # noqa: Y0
 class RegionExportRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
+    @_typing.final
+    class ReleasesEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
+
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.int
+        @_builtins.property
+        def value(self) -> _config_pb2.ConfigRegionRelease: ...
+        def __init__(
+            self,
+            *,
+            key: _builtins.int = ...,
+            value: _config_pb2.ConfigRegionRelease | None = ...,
+        ) -> None: ...
+        _HasFieldArgType: _TypeAlias = _typing.Literal["value", b"value"]  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
+
     NAMESPACE_FIELD_NUMBER: _builtins.int
     REGION_FIELD_NUMBER: _builtins.int
     HISTORY_FIELD_NUMBER: _builtins.int
@@ -793,6 +814,8 @@ class RegionExportRequest(_message.Message):
     SEEN_REVISION_FIELD_NUMBER: _builtins.int
     KNOWN_FIELD_NUMBER: _builtins.int
     MORE_KNOWN_FIELD_NUMBER: _builtins.int
+    RELEASES_FIELD_NUMBER: _builtins.int
+    COPY_REGION_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """These four fields are the same in all requests of a stream. The selection has either services or groups."""
     region: _builtins.str
@@ -803,11 +826,17 @@ class RegionExportRequest(_message.Message):
     """
     more_known: _builtins.bool
     """The next request has more of `known`."""
+    copy_region: _builtins.str
+    """The name of the copy's region."""
     @_builtins.property
     def selection(self) -> Global___RegionSelection: ...
     @_builtins.property
     def known(self) -> _containers.RepeatedCompositeFieldContainer[Global___KnownCopy]:
         """What the copy has, in the first requests of a stream; at most 4,000 in each."""
+
+    @_builtins.property
+    def releases(self) -> _containers.MessageMap[_builtins.int, _config_pb2.ConfigRegionRelease]:
+        """The state of the source's staged releases in the copy, by their ids at the source; at most 100. Each change is sent once."""
 
     def __init__(
         self,
@@ -819,10 +848,12 @@ class RegionExportRequest(_message.Message):
         seen_revision: _builtins.int = ...,
         known: _abc.Iterable[Global___KnownCopy] | None = ...,
         more_known: _builtins.bool = ...,
+        releases: _abc.Mapping[_builtins.int, _config_pb2.ConfigRegionRelease] | None = ...,
+        copy_region: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["selection", b"selection"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["history", b"history", "known", b"known", "more_known", b"more_known", "namespace", b"namespace", "region", b"region", "seen_revision", b"seen_revision", "selection", b"selection"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["copy_region", b"copy_region", "history", b"history", "known", b"known", "more_known", b"more_known", "namespace", b"namespace", "region", b"region", "releases", b"releases", "seen_revision", b"seen_revision", "selection", b"selection"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
