@@ -45,7 +45,7 @@ public final class HealthGate {
         FAIL
     }
 
-    /** @param reason what the gate waits for, or why it has failed */
+    /** An outcome, with what the gate waits for or why it has failed. */
     public record Verdict(Outcome outcome, String reason) {}
 
     /** What is known of one instance. Times are in nanoseconds since the gate was created. */

@@ -163,7 +163,7 @@ final class TargetCheck {
         if (item != null && item.getAction() == Action.ACTION_IGNORE) {
             return true;
         }
-        return item == null || applied
+        return (item == null || applied)
                 ? present.getSchema().equals(source.schema(name))
                 : present.getRevision() == item.getExpected();
     }
