@@ -123,7 +123,7 @@ class ConcurrentApplyIT {
                 0,
                 apply("--prune --group pay --group many"),
                 FIRST_STEP_WRITTEN,
-                "publish other/new 1; publish pay/synced.yaml 1 -l kubernetes-owner=a;"
+                "publish third/new 1; publish pay/synced.yaml 1 -l kubernetes-owner=a;"
                         + " gray start pay/tried.yaml 1 --percent 5");
     }
 
