@@ -145,7 +145,7 @@ class RefreshTest {
         Stream.concat(KEYS.stream(), Stream.of("password"))
                 .forEach(key -> state.add(key + "=" + environment.getProperty(key)));
         state.add(context.getBean(Shop.Settings.class) + " "
-                + context.getBean(Shop.Pool.class).getSize() + " " + fee(context));
+                + context.getBean("spare", Shop.Pool.class).getSize() + " " + fee(context));
         return state;
     }
 
