@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
+import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGetRequest;
@@ -15,6 +16,7 @@ import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.Reference;
 import dev.store.server.testing.ReferringNode;
 import io.grpc.StatusRuntimeException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -64,8 +66,10 @@ class ChangeReportTest extends ReferringNode {
             // An entry keeps its type, so each run has its own entries.
             String suffix = "-" + runs.incrementAndGet();
             List<String> users = USERS.stream().map(user -> user + suffix).toList();
-            TARGETS.forEach(target -> publish("root", target(random, target, "app/u" + suffix)));
-            users.forEach(user -> publish("root", user(random, user, users)));
+            List<ConfigDraft.Builder> drafts = new ArrayList<>();
+            TARGETS.forEach(target -> drafts.add(target(random, target, "app/u" + suffix)));
+            users.forEach(user -> drafts.add(user(random, user, users)));
+            publish("root", drafts.toArray(ConfigDraft.Builder[]::new));
             Map<String, Outcome> before = outcomes(users);
             for (int step = 0; step < 12; step++) {
                 String target = Cases.oneOf(random, TARGETS);
@@ -83,7 +87,9 @@ class ChangeReportTest extends ReferringNode {
                 broken.addAndGet(newly(Outcome.UNRESOLVED, before, after).size());
                 before = after;
             }
-            users.forEach(user -> config("root").delete(deletion(user)));
+            ConfigDeleteRequest.Builder all = deletion(users.getFirst()).toBuilder();
+            users.stream().skip(1).forEach(user -> all.addDeletionsBuilder().setKey(key(user)));
+            config("root").delete(all.build());
         });
         assertThat(broken).hasValueGreaterThan(20);
     }
