@@ -1645,7 +1645,7 @@ func (x *ConfigPublishResponse) GetWarnings() []string {
 // the instance gets.
 type ConfigInstance struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
-	// Id of the instance, at most 128 characters. Percentage rules select by this id. A subscriber without an id does not
+	// Id of the instance, at most 1154 characters. Percentage rules select by this id. A subscriber without an id does not
 	// appear in the rollout status.
 	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
 	// IP address; empty means the connection's source address.
@@ -7659,7 +7659,7 @@ type ConfigReceipt struct {
 	// The target version, which the subscriber should run now; 0 if the entry does not exist for it.
 	MeantVersion int64        `protobuf:"varint,7,opt,name=meant_version,json=meantVersion,proto3" json:"meant_version,omitempty"`
 	Health       ConfigHealth `protobuf:"varint,8,opt,name=health,proto3,enum=store.v1.ConfigHealth" json:"health,omitempty"`
-	// A random number that identifies the subscription. It changes when the subscriber reconnects.
+	// A random number that identifies the subscription. It changes when the subscriber restarts; see ConfigSubscription.stream_id.
 	StreamId      int64 `protobuf:"varint,9,opt,name=stream_id,json=streamId,proto3" json:"stream_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -7879,7 +7879,10 @@ type ConfigSubscription struct {
 	// 4. Treat an entry with `secret` as a secret, in caches, logs and rejections. Never take a cached entry that was not
 	//    resolved for a resolved one, or the reverse.
 	// 5. Check ConfigSubscribeResponse.resolved, because an older member ignores this field.
-	Resolve       bool `protobuf:"varint,10,opt,name=resolve,proto3" json:"resolve,omitempty"`
+	Resolve bool `protobuf:"varint,10,opt,name=resolve,proto3" json:"resolve,omitempty"`
+	// A random number that the client keeps when it resumes this subscription. Without it, a staged release takes repeated
+	// reconnections for restarts.
+	StreamId      int64 `protobuf:"varint,11,opt,name=stream_id,json=streamId,proto3" json:"stream_id,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -7982,6 +7985,13 @@ func (x *ConfigSubscription) GetResolve() bool {
 		return x.Resolve
 	}
 	return false
+}
+
+func (x *ConfigSubscription) GetStreamId() int64 {
+	if x != nil {
+		return x.StreamId
+	}
+	return 0
 }
 
 type ConfigKnown struct {
@@ -9263,7 +9273,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x16ConfigSubscribeRequest\x124\n" +
 	"\x05start\x18\x01 \x01(\v2\x1c.store.v1.ConfigSubscriptionH\x00R\x05start\x12'\n" +
 	"\x03ack\x18\x02 \x01(\v2\x13.store.v1.ConfigAckH\x00R\x03ackB\t\n" +
-	"\arequest\"\x84\x03\n" +
+	"\arequest\"\xa1\x03\n" +
 	"\x12ConfigSubscription\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x124\n" +
 	"\binstance\x18\x02 \x01(\v2\x18.store.v1.ConfigInstanceR\binstance\x12-\n" +
@@ -9276,7 +9286,8 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\vaccept_gzip\x18\t \x01(\bR\n" +
 	"acceptGzip\x12\x18\n" +
 	"\aresolve\x18\n" +
-	" \x01(\bR\aresolve\"n\n" +
+	" \x01(\bR\aresolve\x12\x1b\n" +
+	"\tstream_id\x18\v \x01(\x03R\bstreamId\"n\n" +
 	"\vConfigKnown\x12%\n" +
 	"\x03key\x18\x01 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x03R\aversion\x12\x1e\n" +

@@ -814,7 +814,7 @@ class ConfigInstance(_message.Message):
     ADDRESS_FIELD_NUMBER: _builtins.int
     LABELS_FIELD_NUMBER: _builtins.int
     id: _builtins.str
-    """Id of the instance, at most 128 characters. Percentage rules select by this id. A subscriber without an id does not
+    """Id of the instance, at most 1154 characters. Percentage rules select by this id. A subscriber without an id does not
     appear in the rollout status.
     """
     address: _builtins.str
@@ -3929,7 +3929,7 @@ class ConfigReceipt(_message.Message):
     """The target version, which the subscriber should run now; 0 if the entry does not exist for it."""
     health: Global___ConfigHealth.ValueType
     stream_id: _builtins.int
-    """A random number that identifies the subscription. It changes when the subscriber reconnects."""
+    """A random number that identifies the subscription. It changes when the subscriber restarts; see ConfigSubscription.stream_id."""
     @_builtins.property
     def instance(self) -> Global___ConfigInstance: ...
     def __init__(
@@ -3999,6 +3999,7 @@ class ConfigSubscription(_message.Message):
     SERIALIZABLE_FIELD_NUMBER: _builtins.int
     ACCEPT_GZIP_FIELD_NUMBER: _builtins.int
     RESOLVE_FIELD_NUMBER: _builtins.int
+    STREAM_ID_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     with_json: _builtins.bool
@@ -4026,6 +4027,10 @@ class ConfigSubscription(_message.Message):
     4. Treat an entry with `secret` as a secret, in caches, logs and rejections. Never take a cached entry that was not
        resolved for a resolved one, or the reverse.
     5. Check ConfigSubscribeResponse.resolved, because an older member ignores this field.
+    """
+    stream_id: _builtins.int
+    """A random number that the client keeps when it resumes this subscription. Without it, a staged release takes repeated
+    reconnections for restarts.
     """
     @_builtins.property
     def instance(self) -> Global___ConfigInstance: ...
@@ -4057,10 +4062,11 @@ class ConfigSubscription(_message.Message):
         serializable: _builtins.bool = ...,
         accept_gzip: _builtins.bool = ...,
         resolve: _builtins.bool = ...,
+        stream_id: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["instance", b"instance"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_gzip", b"accept_gzip", "at_least_revision", b"at_least_revision", "entries", b"entries", "groups", b"groups", "instance", b"instance", "known", b"known", "namespace", b"namespace", "resolve", b"resolve", "serializable", b"serializable", "with_json", b"with_json"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["accept_gzip", b"accept_gzip", "at_least_revision", b"at_least_revision", "entries", b"entries", "groups", b"groups", "instance", b"instance", "known", b"known", "namespace", b"namespace", "resolve", b"resolve", "serializable", b"serializable", "stream_id", b"stream_id", "with_json", b"with_json"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

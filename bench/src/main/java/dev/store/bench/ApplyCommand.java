@@ -22,8 +22,9 @@ import picocli.CommandLine.Parameters;
         name = "apply",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Times `store config apply` of many entries, without and with placeholders, and the publication of"
-                + " the entry that they all use. This build and another one each run three nodes, and take turns.")
+        description =
+                "Times `store config apply` of many entries, without and with placeholders, and the publication of"
+                        + " the entry that they all use. This build and another one each run three nodes, and take turns.")
 final class ApplyCommand implements Callable<Integer> {
     @Parameters(paramLabel = "BASE", description = "An installation or a built checkout. Factors are relative to it.")
     private Path base = Path.of("");
@@ -34,7 +35,9 @@ final class ApplyCommand implements Callable<Integer> {
     @Option(names = "--rounds", description = "Number of rounds. The first is cold, and the others are warm.")
     private int rounds = 4;
 
-    @Option(names = "--group", description = "Group of the entries. In `spring`, Store also checks that Spring can load them.")
+    @Option(
+            names = "--group",
+            description = "Group of the entries. In `spring`, Store also checks that Spring can load them.")
     private String group = "apps";
 
     @Option(names = "--no-wait", description = "Do not wait for an idle machine before each turn.")
@@ -82,7 +85,8 @@ final class ApplyCommand implements Callable<Integer> {
         rows.add(List.of("job", "base ms", "ms", "times as fast", "nodes' CPU: base ms", "ms", "factor"));
         before.forEach((job, timings) -> {
             List<String> row = new ArrayList<>(List.of(job));
-            for (ToDoubleFunction<Timing> metric : List.<ToDoubleFunction<Timing>>of(Timing::millis, Timing::cpuMillis)) {
+            for (ToDoubleFunction<Timing> metric :
+                    List.<ToDoubleFunction<Timing>>of(Timing::millis, Timing::cpuMillis)) {
                 double old = median(timings, metric);
                 double now = median(after.getOrDefault(job, List.of()), metric);
                 row.addAll(List.of(

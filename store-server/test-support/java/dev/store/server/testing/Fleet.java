@@ -1,5 +1,6 @@
 package dev.store.server.testing;
 
+import java.util.Objects;
 import com.google.protobuf.ByteString;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.plan.PlanSteps;
@@ -161,7 +162,7 @@ public final class Fleet implements AutoCloseable {
         } catch (AssertionError | IllegalStateException e) {
             throw new AssertionError("the release is " + seen.get(), e);
         }
-        return seen.get();
+        return Objects.requireNonNull(seen.get());
     }
 
     public ConfigRelease awaitEnd(ConfigGrpc.ConfigBlockingStub config, long id) {

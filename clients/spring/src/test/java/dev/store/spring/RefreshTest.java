@@ -377,7 +377,8 @@ class RefreshTest {
         HostPort node = HostPort.parse(namespace.endpoints(), null);
         List<String> seen = new CopyOnWriteArrayList<>();
         try (FaultProxy proxy = FaultProxy.open(
-                        new InetSocketAddress("127.0.0.1", 0), () -> new InetSocketAddress(node.host(), node.port()));
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                        () -> new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port()));
                 ConfigurableApplicationContext running = start("running", "--store.endpoints=" + proxy.endpoint())) {
             ConfigurableEnvironment environment = running.getEnvironment();
             running.addApplicationListener(event -> {

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +46,9 @@ public final class ConfigSubscriber implements LiveResource, AutoCloseable {
             ConfigListener listener,
             @Nullable ConfigCache cache) {
         this.calls = calls;
-        this.subscription = subscription;
+        this.subscription = subscription.toBuilder()
+                .setStreamId(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE))
+                .build();
         this.identity = identity;
         this.listener = listener;
         this.files = cache == null

@@ -3,6 +3,7 @@ package dev.store.spring.config;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +35,8 @@ record PropertiesBean(ConfigurationPropertiesBean bean, String className, boolea
         return ConfigurationPropertiesBean.getAll(context).values().stream()
                 .map(bean -> {
                     String name = bean.getName();
-                    String type = ClassUtils.getUserClass(AopProxyUtils.ultimateTargetClass(bean.getInstance()))
+                    String type = ClassUtils.getUserClass(
+                                    AopProxyUtils.ultimateTargetClass(Objects.requireNonNull(bean.getInstance())))
                             .getName();
                     boolean scoped = ScopedProxyUtils.isScopedTarget(name)
                             || context.containsBean(ScopedProxyUtils.getTargetBeanName(name));

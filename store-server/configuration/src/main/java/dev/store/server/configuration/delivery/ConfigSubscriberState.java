@@ -55,7 +55,7 @@ final class ConfigSubscriberState {
     private final String namespace;
     private final String principal;
     private final Predicate<RequiredPermission> allows;
-    private final long streamId = ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+    private final long streamId;
     private final ConfigInstance description;
     private final CanaryCandidate instance;
     private final Set<EntryName> entries = new HashSet<>(2);
@@ -103,6 +103,9 @@ final class ConfigSubscriberState {
             Runnable onWork,
             Runnable onStop) {
         this.allows = allows;
+        this.streamId = subscription.getStreamId() != 0
+                ? subscription.getStreamId()
+                : ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
         this.principal = caller.principal();
         this.namespace = caller.namespace();
         this.instance = CanaryCandidate.of(subscription.getInstance(), caller.address());

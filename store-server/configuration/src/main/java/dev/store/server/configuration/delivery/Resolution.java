@@ -1,10 +1,9 @@
 package dev.store.server.configuration.delivery;
 
-import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEntry;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

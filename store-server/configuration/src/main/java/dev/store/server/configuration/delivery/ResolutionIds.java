@@ -1,7 +1,7 @@
 package dev.store.server.configuration.delivery;
 
-import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import dev.store.api.Limits;
+import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
 import java.nio.charset.StandardCharsets;

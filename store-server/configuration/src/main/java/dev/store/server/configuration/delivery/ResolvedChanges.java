@@ -1,6 +1,5 @@
 package dev.store.server.configuration.delivery;
 
-import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -9,6 +8,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.Caller;
 import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
@@ -235,8 +235,7 @@ final class ResolvedChanges {
 
     private void record(Step step, Resolution resolution, AccessTable permissions) {
         String before = used.id(step.name());
-        if (resolution.uses().stream().anyMatch(Use::secret)
-                || used.hasInheritedOther(step.name(), resolution.id())) {
+        if (resolution.uses().stream().anyMatch(Use::secret) || used.hasInheritedOther(step.name(), resolution.id())) {
             subscriber.markHoldsSecret();
         }
         used.resolved(step.name(), resolution, this::index);
@@ -255,8 +254,7 @@ final class ResolvedChanges {
     }
 
     private void reject(Step step, Resolution failed, String before) {
-        Map<EntryName, Long> tried =
-                failed.uses().stream().collect(Collectors.toMap(Use::name, Use::version));
+        Map<EntryName, Long> tried = failed.uses().stream().collect(Collectors.toMap(Use::name, Use::version));
         Map<EntryName, Long> changed =
                 UsedEntries.with(tried, step.name(), failed.entry().getVersion());
         changed.entrySet()

@@ -180,7 +180,7 @@ public final class RolloutStatusCollector extends ConfigPeerGrpc.ConfigPeerImplB
             Caller caller, ConfigAcknowledgeRequest request, ResponseHeaders headers) {
         EntryName name =
                 ConfigRequests.entry(caller.namespace(), request.getAck().getKey());
-        ConfigRequests.text("instance_id", request.getInstanceId());
+        ConfigRequests.instanceId("instance_id", request.getInstanceId());
         ResolutionIds.validate("ack.resolution", request.getAck().getResolution());
         if (request.getInstanceId().isEmpty() || request.getAck().getVersion() <= 0) {
             throw ConfigRequests.invalid("request", "incomplete", "instance_id and ack.version");

@@ -1,13 +1,13 @@
 package dev.store.server.configuration.delivery;
 
-import dev.store.server.configuration.content.reference.EntryResolver.Use;
-import dev.store.server.configuration.content.reference.Content;
-import java.util.function.Supplier;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.server.configuration.content.reference.Content;
+import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryVersion;
 import dev.store.server.kernel.subscription.SharedMessages;
 import java.util.ArrayDeque;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 

@@ -1,10 +1,10 @@
 package dev.store.server.configuration.delivery;
 
-import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import dev.store.api.Limits;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigReceipt;
+import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import dev.store.server.configuration.model.EntryName;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -135,8 +135,7 @@ final class UsedEntries {
         state.inherited = false;
         state.settled = !resolution.denied();
         state.unresolved = note(resolution);
-        state.tried = resolution.uses().stream()
-                .collect(Collectors.toUnmodifiableMap(Use::name, Use::version));
+        state.tried = resolution.uses().stream().collect(Collectors.toUnmodifiableMap(Use::name, Use::version));
         if (resolution.error() == null) {
             state.sent = state.tried;
             state.goodId = state.id;

@@ -186,14 +186,15 @@ public final class ConfigRequests {
         }
     }
 
-    public static void instance(ConfigInstance instance) {
-        if (instance.getId().length() > Limits.CONFIG_INSTANCE_CHARACTERS) {
-            throw invalid(
-                    "instance.id",
-                    instance.getId().length() + " characters",
-                    "at most " + Limits.CONFIG_INSTANCE_CHARACTERS);
+    public static void instanceId(String field, String id) {
+        if (id.length() > Limits.CONFIG_INSTANCE_CHARACTERS) {
+            throw invalid(field, id.length() + " characters", "at most " + Limits.CONFIG_INSTANCE_CHARACTERS);
         }
-        printable("instance.id", instance.getId());
+        printable(field, id);
+    }
+
+    public static void instance(ConfigInstance instance) {
+        instanceId("instance.id", instance.getId());
         labels(instance.getLabelsMap());
         if (!instance.getAddress().isEmpty()) {
             CanaryAddresses.address("instance.address", instance.getAddress());

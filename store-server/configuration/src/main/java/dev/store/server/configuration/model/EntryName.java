@@ -5,7 +5,6 @@ import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigKey;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
-import java.util.Comparator;
 import java.util.List;
 
 /**

@@ -75,7 +75,8 @@ public final class ChangeSetWrite implements OptimisticTxnRunner.Change<Written>
     /** Whether this is the usual publication, which has no references and no users, and needs no turn on the work pool. */
     private boolean isBrief() {
         return changes.edits().size() <= BRIEF_DRAFTS
-                && changes.step() == null && !changes.has(Option.PLANNED)
+                && changes.step() == null
+                && !changes.has(Option.PLANNED)
                 && changes.edits().stream()
                         .allMatch(edit -> edit instanceof Edit.Put put && isBrief(put.name(), put.draft()))
                 && !context.view()

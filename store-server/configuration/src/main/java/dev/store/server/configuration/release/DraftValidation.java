@@ -141,7 +141,7 @@ public final class DraftValidation {
         ConfigEntry released = draft.toBuilder()
                 .setSecret(EntryState.isSecret(context.view().entry(name)))
                 .build();
-        Stream<String> users = check.broken(Map.of(name, released)).stream()
+        Stream<String> users = check.report(Map.of(name, released)).broken().stream()
                 .filter(broken -> !broken.entry().equals(name))
                 .map(BrokenReference::message)
                 .distinct();

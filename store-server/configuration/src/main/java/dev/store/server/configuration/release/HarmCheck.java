@@ -6,6 +6,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.Caller;
 import dev.store.server.configuration.content.reference.BrokenReference;
+import dev.store.server.configuration.content.reference.ChangeReport;
 import dev.store.server.configuration.content.reference.ReferenceCheck;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
@@ -72,9 +73,10 @@ public final class HarmCheck {
      */
     List<String> addReferences(
             ReferenceCheck check, Map<EntryName, ConfigEntry> proposed, Predicate<EntryName> mayBeUnresolved) {
-        List<BrokenReference> broken = approval ? check.brokenForAnyReader(proposed) : check.broken(proposed);
-        List<String> unchecked = approval ? List.of() : check.unchecked(proposed);
-        List<String> lostReaders = check.lostReaders(proposed);
+        ChangeReport report = check.report(proposed);
+        List<BrokenReference> broken = approval ? report.brokenForAnyReader() : report.broken();
+        List<String> unchecked = approval ? List.of() : report.unchecked();
+        List<String> lostReaders = report.lostReaders();
         add(
                 Harm.BROKEN_REFERENCES,
                 broken.stream()
@@ -83,7 +85,7 @@ public final class HarmCheck {
                         .toList());
         add(Harm.UNCHECKED, unchecked);
         add(Harm.LOST_READERS, lostReaders);
-        return Stream.of(check.summary(proposed, broken), unchecked, lostReaders)
+        return Stream.of(report.summary(broken), unchecked, lostReaders)
                 .flatMap(List::stream)
                 .toList();
     }

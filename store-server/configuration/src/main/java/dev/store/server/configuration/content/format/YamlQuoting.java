@@ -1,6 +1,6 @@
 package dev.store.server.configuration.content.format;
 
-import java.util.regex.Pattern;
+import com.google.protobuf.Value;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.format.JsonComments;
@@ -8,6 +8,7 @@ import dev.store.api.text.FileText;
 import dev.store.api.v1.ConfigType;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.api.lowlevel.Parse;
@@ -88,7 +89,8 @@ final class YamlQuoting implements Quoting {
     }
 
     /** Malformed content, which only an older release can have accepted, is treated as plain text. */
-    @Nullable String atPosition(int start, int end, Value value) {
+    @Nullable
+    String atPosition(int start, int end, Value value) {
         if (!isWellFormed()) {
             return value.text();
         }

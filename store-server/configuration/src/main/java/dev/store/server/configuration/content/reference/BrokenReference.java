@@ -1,7 +1,7 @@
 package dev.store.server.configuration.content.reference;
 
-import java.util.Comparator;
 import dev.store.server.configuration.model.EntryName;
+import java.util.Comparator;
 
 /**
  * An entry that does not resolve.

@@ -2,13 +2,13 @@ package dev.store.server.configuration.content.reference;
 
 import static dev.store.server.configuration.content.reference.ReferenceCheck.UNREADABLE;
 import static dev.store.server.configuration.content.reference.ReferenceCheck.UNRESOLVED;
-import java.util.Objects;
-import dev.store.server.configuration.content.reference.EntryResolver.Use;
+
 import com.google.common.collect.Sets;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.access.AccessTable;
+import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import dev.store.server.configuration.content.reference.ProposedState.Failure;
 import dev.store.server.configuration.content.reference.ProposedState.Viewer;
 import dev.store.server.configuration.content.secret.LostReaders;
@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -369,8 +370,9 @@ public final class ChangeReport {
                                 && !LostReaders.of(access, name, secret)
                                         .principals()
                                         .isEmpty())
-                        .map(secret -> name + " starts to use the secret " + secret
-                                + ", so its readers without the action reveal on that secret can no longer read the result")
+                        .map(
+                                secret -> name + " starts to use the secret " + secret
+                                        + ", so its readers without the action reveal on that secret can no longer read the result")
                         .stream())
                 .limit(MAX_WARNINGS)
                 .toList();

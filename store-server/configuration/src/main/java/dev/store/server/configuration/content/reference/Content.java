@@ -69,7 +69,8 @@ public final class Content {
     boolean mayGainImports() {
         if (mayGainImports == null) {
             mayGainImports = ReferenceIndex.mayRefer(entry.getContent())
- && ImportFilter.mayGainImports(ConfigTypes.of(entry), text()) && SpringImports.mayGainImports(this);
+                    && ImportFilter.mayGainImports(ConfigTypes.of(entry), text())
+                    && SpringImports.mayGainImports(this);
         }
         return mayGainImports;
     }

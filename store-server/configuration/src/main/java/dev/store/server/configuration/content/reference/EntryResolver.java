@@ -1,6 +1,5 @@
 package dev.store.server.configuration.content.reference;
 
-import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.configuration.content.format.PlaceholderResolver;
 import dev.store.server.configuration.content.secret.Secrets;
@@ -11,7 +10,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Follows references for one reader, with that reader's versions and permissions. Reads, subscriptions and the checks of writes all

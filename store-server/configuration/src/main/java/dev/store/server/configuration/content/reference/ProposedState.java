@@ -1,7 +1,5 @@
 package dev.store.server.configuration.content.reference;
 
-import java.util.function.Predicate;
-import dev.store.server.configuration.model.ConfigPermissions;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
@@ -16,6 +14,7 @@ import dev.store.server.configuration.content.reference.EntryResolver.Use;
 import dev.store.server.configuration.content.secret.SecretErrors;
 import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.content.spring.SpringNames;
+import dev.store.server.configuration.model.ConfigPermissions;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.Reference;
 import java.util.ArrayList;
@@ -23,10 +22,10 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -245,18 +244,15 @@ final class ProposedState implements EntryResolver.Reader {
 
     /** Whether Spring refuses an entry with its placeholders resolved; false if they do not resolve, or the result is unknown. */
     boolean isRejectedBySpring(@Nullable Content content) {
-        return content != null
-                && !isHidden(content)
-                && resolve(content).result instanceof Content resolved
-                && SpringImports.isRejected(resolved);
+        Content resolved = content == null || isHidden(content) ? null : resolve(content).result;
+        return resolved != null && SpringImports.isRejected(resolved);
     }
 
     /** Whether the placeholders of a content are known to get the same values in another state, and therefore the same result. */
     boolean hasSameValues(Content content, ProposedState other) {
         // The placeholders of INI and dotenv content are known only after parsing.
-        return !ConfigTypes.isTextType(ConfigTypes.of(content.entry()))
-                && values(content) instanceof List<?> values
-                && values.equals(other.values(content));
+        List<?> values = ConfigTypes.isTextType(ConfigTypes.of(content.entry())) ? null : values(content);
+        return values != null && values.equals(other.values(content));
     }
 
     private @Nullable List<?> values(Content content) {
@@ -311,16 +307,18 @@ final class ProposedState implements EntryResolver.Reader {
     /** Like {@link #failures}, for a content that is known to have no imports. */
     List<Failure> placeholderFailures(Content content) {
         Attempt<Content> whole = resolve(content);
+        List<Failure> failures = new ArrayList<>();
         if (whole.error == null) {
-            return List.of();
+            return failures;
         }
         // The resolver stops at the first problem, which may be an old one or a target that the caller may not read.
-        List<Failure> failures = new ArrayList<>();
+
         ReferenceScanner.placeholders(content.name().namespace(), content.text()).entrySet().stream()
                 .limit(Limits.CONFIG_PLACEHOLDERS)
                 .forEach(placeholder -> addFailure(content, placeholder.getKey(), placeholder.getValue(), failures));
+        String reason = whole.unresolved();
         // Whether a value fits at its position tells something about the content around it.
-        if (failures.isEmpty() && whole.unresolved() instanceof String reason && !isHidden(content)) {
+        if (failures.isEmpty() && reason != null && !isHidden(content)) {
             failures.add(new Failure("", withheld(content, reason), null, true));
         }
         return failures;
@@ -329,7 +327,8 @@ final class ProposedState implements EntryResolver.Reader {
     private void addFailure(Content content, String written, EntryName target, List<Failure> failures) {
         Attempt<String> alone =
                 Attempt.of(() -> placeholders(content).resolve(content.name(), ConfigType.CONFIG_TYPE_TEXT, written));
-        if (alone.unresolved() instanceof String reason) {
+        String reason = alone.unresolved();
+        if (reason != null) {
             boolean doubtful = written.indexOf(':') < 0
                     && SHELL_VARIABLE.matcher(target.group()).matches()
                     && resolver.lookUp(target).version() == 0;

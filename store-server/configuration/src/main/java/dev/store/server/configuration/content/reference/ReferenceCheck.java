@@ -54,36 +54,6 @@ public final class ReferenceCheck {
         return new ChangeReport(graph, access, viewer, proposed);
     }
 
-    /** See {@link ChangeReport#broken}. */
-    public List<BrokenReference> broken(Map<EntryName, ConfigEntry> proposed) {
-        return report(proposed).broken();
-    }
-
-    /** See {@link ChangeReport#brokenForAnyReader}. */
-    public List<BrokenReference> brokenForAnyReader(Map<EntryName, ConfigEntry> proposed) {
-        return report(proposed).brokenForAnyReader();
-    }
-
-    /** See {@link ChangeReport#unchecked}. */
-    public List<String> unchecked(Map<EntryName, ConfigEntry> proposed) {
-        return report(proposed).unchecked();
-    }
-
-    /** See {@link ChangeReport#lostReaders}. */
-    public List<String> lostReaders(Map<EntryName, ConfigEntry> proposed) {
-        return report(proposed).lostReaders();
-    }
-
-    /** See {@link ChangeReport#warnings}. */
-    public List<String> warnings(Map<EntryName, ConfigEntry> proposed) {
-        return report(proposed).warnings();
-    }
-
-    /** See {@link ChangeReport#summary}. */
-    public List<String> summary(Map<EntryName, ConfigEntry> proposed, List<BrokenReference> broken) {
-        return report(proposed).summary(broken);
-    }
-
     /** Why a draft would not resolve, even if the stored version has the same problem. */
     public Optional<String> problem(EntryName name, ConfigEntry draft) {
         return state(Map.of(name, draft)::get).failuresOfAnyInstance(stored.proposed(name, draft)).stream()

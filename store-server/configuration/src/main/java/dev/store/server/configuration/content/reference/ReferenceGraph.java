@@ -1,9 +1,7 @@
 package dev.store.server.configuration.content.reference;
 
-import java.util.LinkedHashSet;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.raft.access.PermissionSet;
 import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.Reference;
 import dev.store.server.configuration.model.ReferenceIndex;
@@ -12,6 +10,7 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

@@ -30,7 +30,8 @@ public final class References {
 
     /** Starts a check, which tells the caller only what the caller may know. */
     public ReferenceCheck check(Caller caller, KeyspaceView view) {
-        return new ReferenceCheck(graph(view), authorizer.table(), new ProposedState.Viewer(authorizer.permissions(caller), false));
+        return new ReferenceCheck(
+                graph(view), authorizer.table(), new ProposedState.Viewer(authorizer.permissions(caller), false));
     }
 
     /** The stored references, regardless of permissions. */

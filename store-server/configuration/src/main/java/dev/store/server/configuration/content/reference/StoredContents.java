@@ -1,7 +1,5 @@
 package dev.store.server.configuration.content.reference;
 
-import java.util.Set;
-import java.util.TreeSet;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RecordKind;
@@ -15,8 +13,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 

@@ -67,7 +67,7 @@ final class ReferenceWarnings {
             }
         });
         return Stream.of(
-                        check.warnings(proposed).stream(),
+                        check.report(proposed).warnings().stream(),
                         unreviewed.stream().limit(MAX_LISTED),
                         unseenChanges(write, submitted).stream())
                 .flatMap(Function.identity())

@@ -14,8 +14,8 @@ class YamlQuotingTest {
     private static final List<String> POSITIONS = List.of(
             "@", "a: @", "a: x@", "a: @x", "a: x@x", "a: '@'", "a: \"@\"", "a: |\n  @", "a: >\n  @", "@: 1", "# @");
     private static final List<String> PARTS = List.of(
-            "a", "db", "0", "17", "no", "null", "/", "_", "-", ".", ":", " ", ",", "?", "&", "*", "!", "%", "@", "`", "|",
-            ">", "<<", "=", "~", "]", "}", "[", "{", "#", "'", "\"", "\\", "\t", "\n", "é", "---", "0x", "e");
+            "a", "db", "0", "17", "no", "null", "/", "_", "-", ".", ":", " ", ",", "?", "&", "*", "!", "%", "@", "`",
+            "|", ">", "<<", "=", "~", "]", "}", "[", "{", "#", "'", "\"", "\\", "\t", "\n", "é", "---", "0x", "e");
 
     @Test
     void aValueThatFitsAnywhereIsUnchangedAtEveryPosition() {
@@ -34,8 +34,9 @@ class YamlQuotingTest {
                 value -> {
                     if (YamlQuoting.fitsAnywhere(value)) {
                         fitting.incrementAndGet();
-                        POSITIONS.forEach(position ->
-                                assertThat(written(position, value)).as(position).isEqualTo(value.text()));
+                        POSITIONS.forEach(position -> assertThat(written(position, value))
+                                .as(position)
+                                .isEqualTo(value.text()));
                     }
                 });
         assertThat(fitting).hasValueGreaterThan(200);

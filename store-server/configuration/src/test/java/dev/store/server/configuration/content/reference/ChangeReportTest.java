@@ -38,19 +38,45 @@ class ChangeReportTest extends ReferringNode {
     private static final List<String> USERS = List.of("app/u", "app/v", "app/w", "app/x", "spring/s", "spring/t");
 
     private static final List<String> VALUES = List.of(
-            "plain", "other", "8080", "it's", "a: b", "two\\nlines", "@first", "--", "spring.config.import",
-            "store:lib/b", "store:lib/none", "spring.profiles", "${lib/b:x}", "${lib/secret:y}", "${app/u}");
+            "plain",
+            "other",
+            "8080",
+            "it's",
+            "a: b",
+            "two\\nlines",
+            "@first",
+            "--",
+            "spring.config.import",
+            "store:lib/b",
+            "store:lib/none",
+            "spring.profiles",
+            "${lib/b:x}",
+            "${lib/secret:y}",
+            "${app/u}");
 
     /** The contents of a user, in which each P becomes a placeholder. */
     private static final Map<ConfigType, List<String>> CONTENTS = new TreeMap<>(Map.of(
             ConfigType.CONFIG_TYPE_YAML,
-            List.of("url: P", "url: 'P'", "url: P/P", "url: >\n  P", "\"P\": \"P\"", "plain: 1\nP: 2", "url: !!int P",
-                    "spring.config.import: P", "spring.config.import: store:lib/a\nurl: P"),
-            ConfigType.CONFIG_TYPE_JSON, List.of("{\"url\": \"P\"}", "{\"P\": \"P\"}"),
-            ConfigType.CONFIG_TYPE_PROPERTIES, List.of("url=P", "P=P"),
-            ConfigType.CONFIG_TYPE_TOML, List.of("url = 'P'"),
-            ConfigType.CONFIG_TYPE_XML, List.of("<a><!-- P --></a>"),
-            ConfigType.CONFIG_TYPE_DOTENV, List.of("URL=P")));
+            List.of(
+                    "url: P",
+                    "url: 'P'",
+                    "url: P/P",
+                    "url: >\n  P",
+                    "\"P\": \"P\"",
+                    "plain: 1\nP: 2",
+                    "url: !!int P",
+                    "spring.config.import: P",
+                    "spring.config.import: store:lib/a\nurl: P"),
+            ConfigType.CONFIG_TYPE_JSON,
+            List.of("{\"url\": \"P\"}", "{\"P\": \"P\"}"),
+            ConfigType.CONFIG_TYPE_PROPERTIES,
+            List.of("url=P", "P=P"),
+            ConfigType.CONFIG_TYPE_TOML,
+            List.of("url = 'P'"),
+            ConfigType.CONFIG_TYPE_XML,
+            List.of("<a><!-- P --></a>"),
+            ConfigType.CONFIG_TYPE_DOTENV,
+            List.of("URL=P")));
 
     private enum Outcome {
         WORKS,
@@ -97,7 +123,8 @@ class ChangeReportTest extends ReferringNode {
     private static ConfigDraft.Builder target(Random random, String name, String user) {
         String content = List.of("x", "y").stream()
                 .filter(_ -> random.nextInt(10) > 0)
-                .map(key -> key + ": \"" + Cases.oneOf(random, random.nextBoolean() ? VALUES.subList(0, 2) : VALUES) + "\"\n")
+                .map(key -> key + ": \"" + Cases.oneOf(random, random.nextBoolean() ? VALUES.subList(0, 2) : VALUES)
+                        + "\"\n")
                 .collect(Collectors.joining("", "z: 1\n", ""));
         return yaml(name, content.replace("app/u", user)).setSecret(name.equals("lib/secret"));
     }
@@ -135,7 +162,8 @@ class ChangeReportTest extends ReferringNode {
             boolean rejected = user.startsWith("spring/")
                     && content.filter(SpringImports::isRejected).isPresent();
             outcomes.put(
-                    user, content.isEmpty() ? Outcome.UNRESOLVED : rejected ? Outcome.REJECTED_BY_SPRING : Outcome.WORKS);
+                    user,
+                    content.isEmpty() ? Outcome.UNRESOLVED : rejected ? Outcome.REJECTED_BY_SPRING : Outcome.WORKS);
         }
         return outcomes;
     }
@@ -163,7 +191,8 @@ class ChangeReportTest extends ReferringNode {
                     .getEntry();
             return Optional.of(new Content(EntryName.of(namespace, key(name)), entry));
         } catch (StatusRuntimeException e) {
-            assertThat(GrpcErrors.fromGrpc(e).code()).isIn(ErrorCode.PLACEHOLDER_UNRESOLVED, ErrorCode.CONFIG_NOT_FOUND);
+            assertThat(GrpcErrors.fromGrpc(e).code())
+                    .isIn(ErrorCode.PLACEHOLDER_UNRESOLVED, ErrorCode.CONFIG_NOT_FOUND);
             return Optional.empty();
         }
     }

@@ -29,16 +29,40 @@ class ImportFilterTest {
              "all": {"spring.config.import": "store:a/b"}, "rest": {"config": {"import": "store:a/b"}}}""");
 
     private static final List<String> KEYS = List.of(
-            "spring", "spring.config", "Spring.Config.IM-PORT", "spring.config.İmport", "config", "url", "port", "_",
-            "${g/p:key}", "spring.${g/p:tail}", "spring.config.im,por${g/p:t}", "${g/p:last}", "a,url",
+            "spring",
+            "spring.config",
+            "Spring.Config.IM-PORT",
+            "spring.config.İmport",
+            "config",
+            "url",
+            "port",
+            "_",
+            "${g/p:key}",
+            "spring.${g/p:tail}",
+            "spring.config.im,por${g/p:t}",
+            "${g/p:last}",
+            "a,url",
             "spring.config.\\u0069mport");
     private static final List<String> VALUES =
             List.of("store:a/b", "${g/p:to}", "${g/p:key}", "${g/p:all}", "${g/p:rest}", "x,url ${g/p:to}", "1");
 
     private static final List<String> YAML = List.of(
-            "K: V\n", "\"K\": \"V\"\n", "K:\n  K: V\n", "K: {\"K\": \"V\", \"K\": \"V\"}\n", "V\n", "K: &a V\n",
-            "*a : V\n", "K: *a\n", "K:\n  - V\n", "? K\n: V\n", "K: |\n  K: V\n", "# K: V\r", "---\n", "K: &url V\n",
-            "K: !<tag:yaml.org,2002:map> V\n", "{\n \"K\": \"V\", \"K\": \"V\"}\n");
+            "K: V\n",
+            "\"K\": \"V\"\n",
+            "K:\n  K: V\n",
+            "K: {\"K\": \"V\", \"K\": \"V\"}\n",
+            "V\n",
+            "K: &a V\n",
+            "*a : V\n",
+            "K: *a\n",
+            "K:\n  - V\n",
+            "? K\n: V\n",
+            "K: |\n  K: V\n",
+            "# K: V\r",
+            "---\n",
+            "K: &url V\n",
+            "K: !<tag:yaml.org,2002:map> V\n",
+            "{\n \"K\": \"V\", \"K\": \"V\"}\n");
 
     private record Source(ConfigType type, String text) {}
 
@@ -52,16 +76,20 @@ class ImportFilterTest {
     private static Source source(Random random) {
         ConfigType type = Cases.oneOf(
                 random,
-                List.of(CONFIG_TYPE_YAML, CONFIG_TYPE_YAML, CONFIG_TYPE_JSON, CONFIG_TYPE_PROPERTIES, CONFIG_TYPE_TOML));
-        List<String> lines =
-                switch (type) {
-                    case CONFIG_TYPE_YAML -> YAML;
-                    case CONFIG_TYPE_JSON -> List.of("{\"K\":\"V\",\"K\":\"V\"}", "{\"K\":\n{\"K\":[\"V\"]}}");
-                    case CONFIG_TYPE_TOML -> List.of("\"K\" = \"V\"\n", "[\"K\"]\n", "\"K\" = {\"K\" = 'V'}\n");
-                    default -> List.of("K=V\n", "K V\n", "V\n", "#K=V\n");
-                };
-        String shape =
-                Cases.oneOf(random, lines) + (type != CONFIG_TYPE_JSON && random.nextBoolean() ? Cases.oneOf(random, lines) : "");
+                List.of(
+                        CONFIG_TYPE_YAML,
+                        CONFIG_TYPE_YAML,
+                        CONFIG_TYPE_JSON,
+                        CONFIG_TYPE_PROPERTIES,
+                        CONFIG_TYPE_TOML));
+        List<String> lines = switch (type) {
+            case CONFIG_TYPE_YAML -> YAML;
+            case CONFIG_TYPE_JSON -> List.of("{\"K\":\"V\",\"K\":\"V\"}", "{\"K\":\n{\"K\":[\"V\"]}}");
+            case CONFIG_TYPE_TOML -> List.of("\"K\" = \"V\"\n", "[\"K\"]\n", "\"K\" = {\"K\" = 'V'}\n");
+            default -> List.of("K=V\n", "K V\n", "V\n", "#K=V\n");
+        };
+        String shape = Cases.oneOf(random, lines)
+                + (type != CONFIG_TYPE_JSON && random.nextBoolean() ? Cases.oneOf(random, lines) : "");
         StringBuilder text = new StringBuilder();
         shape.chars()
                 .forEach(c -> text.append(
@@ -103,7 +131,8 @@ class ImportFilterTest {
     @Test
     void usualContentNeedsNoParsing() {
         assertThat(List.of(
-                        new Source(CONFIG_TYPE_YAML, "spring:\n  datasource:\n    url: ${a/b:u}/${c/d}\nport: ${a/b:p}"),
+                        new Source(
+                                CONFIG_TYPE_YAML, "spring:\n  datasource:\n    url: ${a/b:u}/${c/d}\nport: ${a/b:p}"),
                         new Source(CONFIG_TYPE_JSON, "{\"a\":1,\"url\":\"${a/b:url}\"}"),
                         new Source(CONFIG_TYPE_PROPERTIES, "spring.datasource.url=${a/b:url}")))
                 .noneMatch(source -> ImportFilter.mayGainImports(source.type, source.text));

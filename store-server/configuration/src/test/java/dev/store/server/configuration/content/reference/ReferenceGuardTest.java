@@ -73,8 +73,16 @@ class ReferenceGuardTest extends OneNode {
         ConfigKeyspaceReader reader = new ConfigKeyspaceReader(view);
         ByteString head = name.key(RecordKind.CONFIG);
         ByteString version = name.versionKey(1);
-        config.load(name.namespace(), RecordKind.CONFIG, head, reader.row(name, head).orElseThrow());
-        config.load(name.namespace(), RecordKind.CONFIG_VERSION, version, reader.row(name, version).orElseThrow());
+        config.load(
+                name.namespace(),
+                RecordKind.CONFIG,
+                head,
+                reader.row(name, head).orElseThrow());
+        config.load(
+                name.namespace(),
+                RecordKind.CONFIG_VERSION,
+                version,
+                reader.row(name, version).orElseThrow());
         config.loaded(view.revision());
         return config.references();
     }

@@ -8,9 +8,9 @@ import dev.store.api.v1.ConfigType;
 import dev.store.server.configuration.content.format.PlaceholderResolver;
 import dev.store.server.configuration.model.EntryName;
 import java.util.LinkedHashSet;
-import java.util.Set;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 

@@ -1,38 +1,39 @@
 package dev.store.server.configuration.release.plan;
 
-import org.junit.jupiter.api.AfterAll;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.stream.Collectors;
+import static dev.store.server.configuration.release.plan.PlanCalls.source;
+import static dev.store.server.testing.ConfigCalls.config;
+import static dev.store.server.testing.ConfigCalls.publish;
+import static dev.store.server.testing.ConfigMessages.release;
+import static dev.store.server.testing.ConfigMessages.typed;
+import static dev.store.server.testing.ReferringNode.text;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigPlanRequest;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigType;
+import dev.store.server.testing.TestCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.util.List;
-import java.util.Map;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import dev.store.server.testing.TestCluster;
-import org.junit.jupiter.api.TestInstance;
 import java.util.concurrent.TimeUnit;
-import static dev.store.server.configuration.release.plan.PlanCalls.source;
-import static org.assertj.core.api.Assertions.assertThat;
-import static dev.store.server.testing.ConfigCalls.config;
-import static dev.store.server.testing.ConfigCalls.publish;
-import static dev.store.server.testing.ConfigMessages.release;
-import static dev.store.server.testing.ReferringNode.text;
-import static dev.store.server.testing.ConfigMessages.typed;
-import com.google.common.util.concurrent.Uninterruptibles;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests the steps of plans beside other writers. */
 @Tag("slow")
@@ -89,7 +90,8 @@ class PlanRacesTest {
                 writer.get();
             }
         }
-        assertThat(PlanCalls.plan(config, plan(many(2))).summary().getUnchanged()).isEqualTo(600);
+        assertThat(PlanCalls.plan(config, plan(many(2))).summary().getUnchanged())
+                .isEqualTo(600);
     }
 
     @Test
@@ -99,13 +101,18 @@ class PlanRacesTest {
             String user = "app/u" + round;
             ConfigGrpc.ConfigBlockingStub config = config(cluster.leader());
             PlanCalls.apply(config, plan(Map.of(target, "old: 1", user, "v: 0")));
-            ConfigApplyRequest step = PlanCalls.plan(config, plan(Map.of(target, "new: 1"))).steps().getFirst();
+            ConfigApplyRequest step = PlanCalls.plan(config, plan(Map.of(target, "new: 1")))
+                    .steps()
+                    .getFirst();
 
             List<Future<?>> writes = List.of(
                     ConfigGrpc.newFutureStub(cluster.node(round % 3).channel()).apply(step),
-                    ConfigGrpc.newFutureStub(cluster.node(round / 3 % 3).channel()).publish(yaml(user, "v: ${" + target + ":old}")));
+                    ConfigGrpc.newFutureStub(cluster.node(round / 3 % 3).channel())
+                            .publish(yaml(user, "v: ${" + target + ":old}")));
 
-            assertThat(writes.stream().filter(PlanRacesTest::succeeds)).as("round %d", round).hasSize(1);
+            assertThat(writes.stream().filter(PlanRacesTest::succeeds))
+                    .as("round %d", round)
+                    .hasSize(1);
         }
     }
 
