@@ -144,6 +144,24 @@ class HealthGateTest {
         assertThat(reason).endsWith("keeps restarting");
     }
 
+    /** A process that subscribes before it registers has a name of its own until then, and gets the old version. */
+    @Test
+    void theNamesOfARestartingInstanceDoNotShareItsFailure() {
+        rows.keySet().retainAll(List.of(CANARY));
+        during(1);
+        Outcome outcome = Outcome.WAIT;
+        for (int pid = 100; pid < 120 && outcome == Outcome.WAIT; pid++) {
+            rows.clear();
+            start("pay/h/pid-" + pid, 1).clearHealth();
+            outcome = during(1);
+            rows.clear();
+            start(CANARY, 2);
+            outcome = outcome == Outcome.WAIT ? during(2) : outcome;
+        }
+        assertThat(outcome).as(reason).isEqualTo(Outcome.FAIL);
+        assertThat(reason).isEqualTo(CANARY + " keeps restarting");
+    }
+
     @Test
     void aSubscriberOfASilentMemberHasTimeToMove() {
         during(1);
