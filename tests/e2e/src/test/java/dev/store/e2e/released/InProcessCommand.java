@@ -65,6 +65,15 @@ public record InProcessCommand(Path inputs, Map<String, String> environment) {
         return result;
     }
 
+    /** Splits a line into its words, and removes their quotes. */
+    public static List<String> words(String line) {
+        return WORD.matcher(line).results().map(word -> unquoted(word.group())).toList();
+    }
+
+    private static String unquoted(String word) {
+        return word.startsWith("'") || word.startsWith("\"") ? word.substring(1, word.length() - 1) : word;
+    }
+
     private StoreCommand.Result run(String line, ByteArrayOutputStream output) {
         List<String> words = new ArrayList<>(
                 WORD.matcher(line).results().map(word -> argument(word.group())).toList());
@@ -110,10 +119,7 @@ public record InProcessCommand(Path inputs, Map<String, String> environment) {
 
     /** Removes quotes. The name of an input file becomes its path, because a JVM cannot change its working directory. */
     private String argument(String word) {
-        if (word.startsWith("'") || word.startsWith("\"")) {
-            return word.substring(1, word.length() - 1);
-        }
-        return Release.INPUTS.contains(word) ? inputs.resolve(word).toString() : word;
+        return Release.INPUTS.contains(word) ? inputs.resolve(word).toString() : unquoted(word);
     }
 
     private static ClassLoader loader() {
