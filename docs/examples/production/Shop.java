@@ -4,15 +4,20 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.properties.ConfigurationProperties;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.boot.health.contributor.Health;
+import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.client.RestClient;
+import org.springframework.web.client.RestClientException;
 
-/** The application of the production example. Each payment calls a bank, which checks a password. */
+/** The Spring service of the production example. Each payment calls a bank, and the service is healthy while that call works. */
 @SpringBootApplication(proxyBeanMethods = false)
 @EnableConfigurationProperties(Shop.Bank.class)
 @RestController
-public class Shop {
+public class Shop implements HealthIndicator {
     private final RestClient client = RestClient.create();
     private final Bank bank;
 
@@ -24,7 +29,7 @@ public class Shop {
         SpringApplication.run(Shop.class, arguments);
     }
 
-    @GetMapping("/pay")
+    @GetMapping("/")
     String pay() {
         String result = client.get()
                 .uri(bank.url)
@@ -32,6 +37,16 @@ public class Shop {
                 .retrieve()
                 .body(String.class);
         return result + ", limit " + bank.limit + "\n";
+    }
+
+    @Override
+    public Health health() {
+        try {
+            pay();
+            return Health.up().build();
+        } catch (RestClientException e) {
+            return Health.down(e).build();
+        }
     }
 
     /** The settings that Store keeps current. */
@@ -42,6 +57,7 @@ public class Shop {
         private volatile int limit;
 
         public void setUrl(String url) {
+            System.out.println("received url " + url);
             this.url = url;
         }
 

@@ -5,15 +5,21 @@ package main
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log"
+	"net"
 	"net/http"
 	"os"
 	"sync/atomic"
+	"time"
 
 	"store.dev/store"
 )
 
-type settings struct{ URL, Password string }
+type settings struct {
+	URL, Password string
+	Limit, Batch  int
+}
 
 var bank atomic.Pointer[settings]
 
@@ -30,18 +36,37 @@ func run(port string) error {
 		return err
 	}
 	defer client.Close()
-	options := store.ConfigOptions{InstanceID: "payouts-1", Resolve: true}
-	if _, err := client.SubscribeConfig(context.Background(), "backoffice", "bank.yaml", options, apply); err != nil {
+	options := store.ConfigOptions{Resolve: true}
+	if _, err := client.SubscribeConfig(context.Background(), "pay", "payouts.yaml", options, apply); err != nil {
 		return err
 	}
 	if bank.Load() == nil {
-		return errors.New("backoffice/bank.yaml is missing or invalid")
+		return errors.New("pay/payouts.yaml is missing or invalid")
 	}
-	return http.ListenAndServe("127.0.0.1:"+port, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	listener, err := net.Listen("tcp", "127.0.0.1:"+port)
+	if err != nil {
+		return err
+	}
+	self := store.Instance{Service: "payouts", Address: "127.0.0.1", Port: listener.Addr().(*net.TCPAddr).Port}
+	if _, err := client.Register(context.Background(), self, 15*time.Second); err != nil {
+		return err
+	}
+	go settle()
+	return http.Serve(listener, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if err := pay(r.Context()); err != nil {
 			http.Error(w, err.Error(), http.StatusBadGateway)
+			return
 		}
+		fmt.Fprintln(w, "paid out, limit", bank.Load().Limit)
 	}))
+}
+
+// settle stands for background work. It has the bug that the example needs: a batch size of 0 crashes the process.
+func settle() {
+	for range time.Tick(time.Second) {
+		current := bank.Load()
+		log.Println("settling", current.Limit/current.Batch, "batches")
+	}
 }
 
 func apply(_ context.Context, config store.Config) error {
@@ -49,6 +74,7 @@ func apply(_ context.Context, config store.Config) error {
 	if err := config.Decode(&next); err != nil {
 		return err // Rejects the version.
 	}
+	log.Println("received batch", next.Batch)
 	bank.Store(&next)
 	return nil
 }

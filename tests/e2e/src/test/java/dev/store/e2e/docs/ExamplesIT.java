@@ -30,7 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 class ExamplesIT {
     private static final Pattern PORT = Pattern.compile("\\b18\\d{3}\\b");
 
-    private final int basePort = StoreCommand.freeBasePort();
+    /** The ports of a second region are 100 higher than those of the first. */
+    private final int basePort = Ports.freeBlock(110);
+
     private final Map<String, String> ports = new HashMap<>();
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -42,23 +44,36 @@ class ExamplesIT {
         run("docs/guides/payment-example.md", List.of(PeerProcess.program("envoy"), "redis-server", "node"), () -> {});
     }
 
-    /** Three nodes, a real nginx, and services in Spring, Python and Go. */
+    /** Two regions, a real nginx, and twelve instances of services in Spring, Python and Go. */
     @Test
-    void theProductionExampleFailsNoRequestAndLeavesItsPasswordsInNoLog() throws IOException, InterruptedException {
+    void theProductionExampleFailsNoRequestAndStopsEachBadCommitAtOneInstance() throws IOException, InterruptedException {
         String python = prepare("clients/python/environment", "test");
-        String payouts = directory.resolve("payouts").toString();
+        String payouts = directory.resolve("programs/payouts").toString();
         prepare("go", "build", "-C", "clients/go", "-o", payouts, "./examples/payouts");
-        run("docs/guides/production-example.md", List.of("nginx", "java", python, payouts), () -> {
-            Stream<Path> logs =
-                    Stream.of("render", "shop", "refunds", "payouts").map(name -> directory.resolve(name + ".log"));
-            try (Stream<Path> files = Files.walk(directory.resolve("cluster"))) {
-                assertThat(Stream.concat(logs, files).filter(Files::isRegularFile))
-                        .anyMatch(file -> holds(file, "proxy_pass"))
-                        .noneMatch(file -> holds(file, "first-password") || holds(file, "second-password"));
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
+        String supervisor = MarkdownTable.root()
+                .resolve("docs/examples/production/keep-running")
+                .toAbsolutePath()
+                .toString();
+        run("docs/guides/production-example.md", List.of("nginx", "java", python, supervisor), () -> {
+            // Each instance logs the values that it receives, so these counts do not rely on Store's own reports.
+            List<Path> logs = files("logs");
+            assertThat(logs).filteredOn(log -> holds(log, "received ")).hasSize(12);
+            for (String bad : List.of("received limit many", "received batch 0", "/closed")) {
+                assertThat(logs).filteredOn(log -> holds(log, bad)).as(bad).hasSize(1);
             }
+            assertThat(logs).filteredOn(log -> holds(log, "divide by zero")).hasSize(1);
+            assertThat(Stream.concat(logs.stream(), files("cluster").stream()))
+                    .anyMatch(file -> holds(file, "proxy_next_upstream"))
+                    .noneMatch(file -> holds(file, "first-password") || holds(file, "second-password"));
         });
+    }
+
+    private List<Path> files(String subdirectory) {
+        try (Stream<Path> files = Files.walk(directory.resolve(subdirectory))) {
+            return files.filter(Files::isRegularFile).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Runs a command in the checkout, and returns its output. */
@@ -132,6 +147,8 @@ class ExamplesIT {
                 .replace(
                         "127.0.0.1:7400,127.0.0.1:7410,127.0.0.1:7420",
                         "127.0.0.1:%d,127.0.0.1:%d,127.0.0.1:%d".formatted(basePort, basePort + 10, basePort + 20))
+                .replace("start eu 127.0.0.1:7400", "start eu 127.0.0.1:" + basePort)
+                .replace("start us 127.0.0.1:7500", "start us 127.0.0.1:" + (basePort + 100))
                 .replace("cluster start", "cluster start --base-port " + basePort);
     }
 
@@ -145,6 +162,8 @@ class ExamplesIT {
             assertThat(wrapper.toFile().setExecutable(true)).isTrue();
         }
         return wrappers
+                + File.pathSeparator
+                + directory.resolve("programs")
                 + File.pathSeparator
                 + Distribution.find().command().getParent()
                 + File.pathSeparator
