@@ -160,8 +160,7 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
             signal(reaction.signal());
             return true;
         }
-        decline();
-        log.accept("the values have changed; the command keeps the old ones, because --restart is not set");
+        decline(); Objects.requireNonNull(lastReading).needRestart(); log.accept("the values have changed; the command keeps the old ones, because --restart is not set");
         return false;
     }
 

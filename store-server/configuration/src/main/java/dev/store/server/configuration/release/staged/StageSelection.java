@@ -23,6 +23,9 @@ import java.util.stream.Collectors;
 /**
  * Chooses the instances of a stage. A count applies to each changed entry, so that no entry reaches a later stage untested. A percentage
  * applies to each service's subscribers of each entry, so that every service tries the release before all its instances get it.
+ *
+ * <p>A count is also an upper limit for an entry that no instance has tried. If instances share an entry, and each has another one of its
+ * own, the stage therefore takes several <em>rounds</em>.
  */
 final class StageSelection {
     /** All subscriptions of one instance. */
@@ -77,7 +80,7 @@ final class StageSelection {
         return !candidates.stream().allMatch(one -> ids.contains(one.state.getId()));
     }
 
-    /** The instances that must pass a stage. They include those of the earlier stages. */
+    /** The instances that must pass the next round of a stage. They include those of the earlier rounds and stages. */
     List<ConfigReleaseInstance> of(ConfigStage stage, List<ConfigReleaseInstance> earlier) {
         Map<String, ConfigReleaseInstance> chosen = new LinkedHashMap<>();
         earlier.forEach(instance -> chosen.put(instance.getId(), instance));
@@ -106,6 +109,8 @@ final class StageSelection {
         pool.stream()
                 .filter(one -> chosen.containsKey(one.state.getId()))
                 .forEach(one -> one.entries.stream().forEach(selected::add));
+Set<Integer> tried = Set.copyOf(selected.elementSet());
+IntPredicate full = entry -> !stage.hasPercent() && !tried.contains(entry) && selected.count(entry) >= stage.getInstances();
         for (Candidate one : pool) {
             IntPredicate needed = entry -> one.state.getReady()
                     ? selected.count(entry)
@@ -113,7 +118,7 @@ final class StageSelection {
                                     ? Math.ceilDiv(subscribers.count(entry) * stage.getPercent(), 100)
                                     : stage.getInstances())
                     : !tested.get(entry);
-            if (!chosen.containsKey(one.state.getId()) && one.entries.stream().anyMatch(needed)) {
+            if (!chosen.containsKey(one.state.getId()) && one.entries.stream().anyMatch(needed) && one.entries.stream().noneMatch(full)) {
                 chosen.put(one.state.getId(), one.state);
                 one.entries.stream().forEach(selected::add);
                 tested.or(one.entries);
