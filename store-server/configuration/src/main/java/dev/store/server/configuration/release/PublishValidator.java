@@ -1,5 +1,8 @@
 package dev.store.server.configuration.release;
 
+import java.util.Objects;
+import java.util.stream.Stream;
+import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -39,6 +42,7 @@ public final class PublishValidator {
     private final ConfigView view;
     private final Authorizer authorizer;
     private final Map<String, ContentRule> rules;
+private final ValidContents planned = new ValidContents();
 
     /**
      * @param rules extra validation for groups whose content the server interprets
@@ -59,7 +63,12 @@ public final class PublishValidator {
                 || hasSchema(name);
     }
 
-    boolean hasSchema(EntryName name) {
+    /** Runs the validation of a plan's version once for the plan and its step. A group's rule may depend on more, so it runs each time. */
+List<String> once(EntryName name, ConfigEntry version, Function<EntryName, @Nullable AttachedSchema> schemas, Supplier<List<String>> validation) {
+return rules.containsKey(name.group()) ? validation.get() : planned.validate(name, version, Stream.of(name, name.wholeGroup()).map(schemas).filter(Objects::nonNull).toList(), validation);
+}
+
+boolean hasSchema(EntryName name) {
         return view.schema(name) != null || view.schema(name.wholeGroup()) != null;
     }
 

@@ -1,5 +1,7 @@
 package dev.store.server.configuration.release;
 
+import java.util.ArrayList;
+import java.util.function.Supplier;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
@@ -212,7 +214,8 @@ final class Versions {
                 .assign(name, restores ? draft : DraftFormats.inherit(draft, before.current()), next, warnings);
         DraftFormats.keepMetadata(draft, before.current(), next);
         ConfigEntry version = next.build();
-        check(name, version, restores, restores || draft.getRestored(), warnings);
+        Supplier<List<String>> validation = () -> check(name, version, restores, restores || draft.getRestored());
+(changes.has(Option.PLANNED) ? context.validator().once(name, version, attempt::schema, validation) : validation.get()).forEach(warnings);
         secrets.warnings(before, draft, version).forEach(warnings);
         List<String> emptied = EmptyContent.of(name, before, version);
         if (!emptied.isEmpty() && differs(before, next)) {
@@ -221,8 +224,8 @@ final class Versions {
         return next;
     }
 
-    private void check(
-            EntryName name, ConfigEntry next, boolean restores, boolean wasStored, Consumer<String> warnings) {
+    /** Fails if the content is invalid, and returns the warnings. */
+private List<String> check(EntryName name, ConfigEntry next, boolean restores, boolean wasStored) { List<String> warnings = new ArrayList<>();
         context.validator().content(name, next, attempt::schema).ifPresent(difference -> {
             if (name.group().equals(SpringCompatibilityCheck.GROUP) && !restores) {
                 throw new StoreException(
@@ -231,19 +234,19 @@ final class Versions {
                         Map.of("path", "", "reason", difference),
                         null);
             }
-            warnings.accept(name + ": " + difference);
+            warnings.add(name + ": " + difference);
         });
         for (ChangedValues.Warning changed : ChangedValues.in(name, next)) {
             if (changed.refused() && !wasStored) {
                 throw new StoreException(ErrorCode.INVALID_ARGUMENT, "secret " + name + ", " + changed.message());
             }
-            warnings.accept(name + ": " + changed.message());
+            warnings.add(name + ": " + changed.message());
         }
         ContentParser.warning(ConfigTypes.of(next), next.getContent())
-                .ifPresent(repeated -> warnings.accept(name + ": "
+                .ifPresent(repeated -> warnings.add(name + ": "
                         + (next.getSecret()
                                 ? "a key is repeated or a line is ambiguous; " + SecretErrors.WITHHELD
-                                : repeated)));
+                                : repeated))); return warnings;
     }
 
     private boolean differs(EntryState before, ConfigEntry.Builder version) {

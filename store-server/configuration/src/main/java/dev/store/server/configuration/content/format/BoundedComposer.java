@@ -21,7 +21,7 @@ final class BoundedComposer extends Composer {
     private long mergedEntries;
 
     BoundedComposer(LoadSettings settings, String text) {
-        super(settings, new ParserImpl(settings, new StreamReader(settings, text)));
+        super(settings, new BoundedParser(new ParserImpl(settings, new StreamReader(settings, text))));
     }
 
     /** Appends one entry to {@code children}. */

@@ -31,7 +31,7 @@ public final class ChangedValues {
 
     /** Lets most content skip a second parse: a sign, a leading zero or a long exponent at the start of a word. */
     private static final Pattern SUSPECT =
-            Pattern.compile("(?<![\\w.])(?:\\+[0-9.]|0[0-9xo]|[0-9]++[eE][0-9]{4})|-0(?![\\w.])");
+            Pattern.compile("(?<![\\w.])(?:\\+[0-9.]|0[0-9xo]|[0-9]++[eE][0-9]{4}|-0(?![\\w.]))");
 
     private static final Pattern FILE_MODE = Pattern.compile("0o?[0-7]{2,4}");
     private static final Pattern FILE_MODE_KEY = Pattern.compile("(?i)mode|mask|perm|chmod");

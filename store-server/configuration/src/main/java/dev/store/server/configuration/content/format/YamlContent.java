@@ -18,10 +18,7 @@ import org.snakeyaml.engine.v2.schema.CoreSchema;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.NullNode;
 
-/**
- * Parses YAML 1.2 in two passes. The first checks size and depth on the event stream, which needs no recursion. The
- * second builds the tree.
- */
+/** Parses YAML 1.2, within the limits of {@link BoundedParser} and {@link BoundedComposer}. */
 final class YamlContent {
     static final LoadSettings SETTINGS = LoadSettings.builder()
             .setLabel("content")
@@ -60,7 +57,7 @@ final class YamlContent {
 
     static List<JsonNode> documents(String text, boolean asWritten) throws ContentParser.Malformed {
         try {
-            countEvents(text);
+            
             List<JsonNode> documents = new ArrayList<>();
             YamlTree tree = new YamlTree(asWritten);
             BoundedComposer composer = new BoundedComposer(SETTINGS, text);
@@ -68,7 +65,7 @@ final class YamlContent {
                 documents.add(tree.of(composer.next()));
             }
             return documents;
-        } catch (MarkedYamlEngineException e) {
+        } catch (BoundedParser.Refused e) { throw e.reason; } catch (MarkedYamlEngineException e) {
             Mark mark = e.getProblemMark().orElse(null);
             String problem = e.getProblem() == null ? String.valueOf(e.getMessage()) : e.getProblem();
             throw mark == null
@@ -79,33 +76,5 @@ final class YamlContent {
         }
     }
 
-    private static void countEvents(String text) throws ContentParser.Malformed {
-        TreeSize size = new TreeSize();
-        OpenAnchors anchors = new OpenAnchors();
-        int depth = 0;
-        for (Event event : new Parse(SETTINGS).parseString(text)) {
-            switch (event.getEventId()) {
-                case MappingStart, SequenceStart -> {
-                    size.add();
-                    TreeSize.depth(++depth);
-                    anchors.begin(((CollectionStartEvent) event).getAnchor());
-                }
-                case MappingEnd, SequenceEnd -> {
-                    depth--;
-                    anchors.end();
-                }
-                case Scalar -> {
-                    size.add();
-                    anchors.scalar(((ScalarEvent) event).getAnchor());
-                }
-                case Alias -> {
-                    size.add();
-                    anchors.alias((AliasEvent) event);
-                }
-                default -> {
-                    // Stream and document boundaries, and comments.
-                }
-            }
-        }
-    }
+    
 }

@@ -1,5 +1,6 @@
 package dev.store.server.configuration.content.reference;
 
+import com.google.common.base.Ascii;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.configuration.content.spring.SpringNames;
 import java.util.regex.Matcher;
@@ -26,15 +27,21 @@ final class ImportFilter {
      * an escape can stand for a letter.
      */
     static boolean mayNameImport(String text) {
-        int matched = 0;
-        for (int i = 0; i < text.length() && matched < END.length(); i++) {
-            int lower = text.charAt(i) | 0x20;
-            if (lower >= 'a' && lower <= 'z') {
-                matched = lower == END.charAt(matched) ? matched + 1 : lower == END.charAt(0) ? 1 : 0;
-            }
-        }
-        return matched == END.length() || text.indexOf('\\') >= 0;
-    }
+        return text.indexOf('\\') >= 0 || hasEnd(text, END.charAt(0)) || hasEnd(text, Ascii.toUpperCase(END.charAt(0)));
+}
+
+/** Jumps from one first letter to the next, which is many times faster than a test of each character. */
+private static boolean hasEnd(String text, char first) {
+for (int start = text.indexOf(first); start >= 0; start = text.indexOf(first, start + 1)) {
+int matched = 1;
+for (int i = start + 1; i < text.length() && matched > 0; i++) {
+int lower = text.charAt(i) | 0x20;
+if (lower >= 'a' && lower <= 'z') {
+matched = lower == END.charAt(matched) ? matched + 1 : 0;
+if (matched == END.length()) { return true; }
+} } }
+return false;
+}
 
     /**
      * Whether well-formed content can have an import once its placeholders are replaced.
