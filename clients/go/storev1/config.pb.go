@@ -4015,8 +4015,10 @@ type ConfigApplyRequest struct {
 	Restorations []*ConfigRestoration  `protobuf:"bytes,11,rep,name=restorations,proto3" json:"restorations,omitempty"`
 	// Makes the changes a step of a staged release. No subscriber gets them until all its steps have been applied.
 	Release *ConfigReleaseStep `protobuf:"bytes,12,opt,name=release,proto3,oneof" json:"release,omitempty"`
-	Author  string             `protobuf:"bytes,6,opt,name=author,proto3" json:"author,omitempty"`
-	Comment string             `protobuf:"bytes,7,opt,name=comment,proto3" json:"comment,omitempty"`
+	// The finished release that these changes undo, and that is then marked as rolled back; 0 for none.
+	UndoesRelease int64  `protobuf:"varint,13,opt,name=undoes_release,json=undoesRelease,proto3" json:"undoes_release,omitempty"`
+	Author        string `protobuf:"bytes,6,opt,name=author,proto3" json:"author,omitempty"`
+	Comment       string `protobuf:"bytes,7,opt,name=comment,proto3" json:"comment,omitempty"`
 	// The same as "broken-references" in `allow`.
 	Force bool `protobuf:"varint,8,opt,name=force,proto3" json:"force,omitempty"`
 	// Only warns about the broken references of new entries. An import needs this, because an export can hold such entries.
@@ -4107,6 +4109,13 @@ func (x *ConfigApplyRequest) GetRelease() *ConfigReleaseStep {
 		return x.Release
 	}
 	return nil
+}
+
+func (x *ConfigApplyRequest) GetUndoesRelease() int64 {
+	if x != nil {
+		return x.UndoesRelease
+	}
+	return 0
 }
 
 func (x *ConfigApplyRequest) GetAuthor() string {
@@ -4627,7 +4636,9 @@ type ConfigRelease struct {
 	// Its state in the regions that copy its groups and have been in contact since it started.
 	Regions []*ConfigRegionRelease `protobuf:"bytes,20,rep,name=regions,proto3" json:"regions,omitempty"`
 	// The region that it is copied from; empty if it started here.
-	Home          string `protobuf:"bytes,21,opt,name=home,proto3" json:"home,omitempty"`
+	Home string `protobuf:"bytes,21,opt,name=home,proto3" json:"home,omitempty"`
+	// It was released, and has been undone since.
+	RolledBack    bool `protobuf:"varint,22,opt,name=rolled_back,json=rolledBack,proto3" json:"rolled_back,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -4807,6 +4818,13 @@ func (x *ConfigRelease) GetHome() string {
 		return x.Home
 	}
 	return ""
+}
+
+func (x *ConfigRelease) GetRolledBack() bool {
+	if x != nil {
+		return x.RolledBack
+	}
+	return false
 }
 
 // An instance of a stage, as it was when the stage began.
@@ -8910,7 +8928,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\f_detach_step\"M\n" +
 	"\x0eConfigPlanStep\x12%\n" +
 	"\x0eneeds_approval\x18\x01 \x01(\bR\rneedsApproval\x12\x14\n" +
-	"\x05waits\x18\x02 \x01(\bR\x05waits\"\xfd\x04\n" +
+	"\x05waits\x18\x02 \x01(\bR\x05waits\"\xa4\x05\n" +
 	"\x12ConfigApplyRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x12-\n" +
@@ -8918,7 +8936,8 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\tdeletions\x18\x04 \x03(\v2\x18.store.v1.ConfigDeletionR\tdeletions\x126\n" +
 	"\aschemas\x18\x05 \x03(\v2\x1c.store.v1.ConfigSchemaChangeR\aschemas\x12?\n" +
 	"\frestorations\x18\v \x03(\v2\x1b.store.v1.ConfigRestorationR\frestorations\x12:\n" +
-	"\arelease\x18\f \x01(\v2\x1b.store.v1.ConfigReleaseStepH\x01R\arelease\x88\x01\x01\x12\x16\n" +
+	"\arelease\x18\f \x01(\v2\x1b.store.v1.ConfigReleaseStepH\x01R\arelease\x88\x01\x01\x12%\n" +
+	"\x0eundoes_release\x18\r \x01(\x03R\rundoesRelease\x12\x16\n" +
 	"\x06author\x18\x06 \x01(\tR\x06author\x12\x18\n" +
 	"\acomment\x18\a \x01(\tR\acomment\x12\x14\n" +
 	"\x05force\x18\b \x01(\bR\x05force\x12)\n" +
@@ -8960,7 +8979,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x04step\x18\x02 \x01(\x05R\x04step\x12\x14\n" +
 	"\x05steps\x18\x03 \x01(\x05R\x05steps\x12.\n" +
 	"\x06stages\x18\x04 \x01(\v2\x16.store.v1.ConfigStagesR\x06stages\x12\x17\n" +
-	"\aplan_id\x18\x05 \x01(\tR\x06planId\"\xe9\x06\n" +
+	"\aplan_id\x18\x05 \x01(\tR\x06planId\"\x8a\a\n" +
 	"\rConfigRelease\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x123\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x1d.store.v1.ConfigRelease.StateR\x05state\x12.\n" +
@@ -8986,7 +9005,9 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x06groups\x18\x12 \x03(\tR\x06groups\x12)\n" +
 	"\x10allows_unchecked\x18\x13 \x01(\bR\x0fallowsUnchecked\x127\n" +
 	"\aregions\x18\x14 \x03(\v2\x1d.store.v1.ConfigRegionReleaseR\aregions\x12\x12\n" +
-	"\x04home\x18\x15 \x01(\tR\x04home\"\x96\x01\n" +
+	"\x04home\x18\x15 \x01(\tR\x04home\x12\x1f\n" +
+	"\vrolled_back\x18\x16 \x01(\bR\n" +
+	"rolledBack\"\x96\x01\n" +
 	"\x05State\x12\x15\n" +
 	"\x11STATE_UNSPECIFIED\x10\x00\x12\x13\n" +
 	"\x0fSTATE_PREPARING\x10\x01\x12\x11\n" +

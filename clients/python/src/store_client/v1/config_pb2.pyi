@@ -2053,6 +2053,7 @@ class ConfigApplyRequest(_message.Message):
     SCHEMAS_FIELD_NUMBER: _builtins.int
     RESTORATIONS_FIELD_NUMBER: _builtins.int
     RELEASE_FIELD_NUMBER: _builtins.int
+    UNDOES_RELEASE_FIELD_NUMBER: _builtins.int
     AUTHOR_FIELD_NUMBER: _builtins.int
     COMMENT_FIELD_NUMBER: _builtins.int
     FORCE_FIELD_NUMBER: _builtins.int
@@ -2062,6 +2063,8 @@ class ConfigApplyRequest(_message.Message):
     ALLOW_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
+    undoes_release: _builtins.int
+    """The finished release that these changes undo, and that is then marked as rolled back; 0 for none."""
     author: _builtins.str
     comment: _builtins.str
     force: _builtins.bool
@@ -2103,6 +2106,7 @@ class ConfigApplyRequest(_message.Message):
         schemas: _abc.Iterable[Global___ConfigSchemaChange] | None = ...,
         restorations: _abc.Iterable[Global___ConfigRestoration] | None = ...,
         release: Global___ConfigReleaseStep | None = ...,
+        undoes_release: _builtins.int = ...,
         author: _builtins.str = ...,
         comment: _builtins.str = ...,
         force: _builtins.bool = ...,
@@ -2113,7 +2117,7 @@ class ConfigApplyRequest(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "_release", b"_release", "operation", b"operation", "release", b"release"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "_release", b"_release", "allow", b"allow", "allow_unresolved", b"allow_unresolved", "author", b"author", "comment", b"comment", "deletions", b"deletions", "drafts", b"drafts", "force", b"force", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "release", b"release", "restorations", b"restorations", "schemas", b"schemas"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "_release", b"_release", "allow", b"allow", "allow_unresolved", b"allow_unresolved", "author", b"author", "comment", b"comment", "deletions", b"deletions", "drafts", b"drafts", "force", b"force", "keep_protection", b"keep_protection", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "release", b"release", "restorations", b"restorations", "schemas", b"schemas", "undoes_release", b"undoes_release"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
     _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
@@ -2386,6 +2390,7 @@ class ConfigRelease(_message.Message):
     ALLOWS_UNCHECKED_FIELD_NUMBER: _builtins.int
     REGIONS_FIELD_NUMBER: _builtins.int
     HOME_FIELD_NUMBER: _builtins.int
+    ROLLED_BACK_FIELD_NUMBER: _builtins.int
     id: _builtins.int
     state: Global___ConfigRelease.State.ValueType
     stage: _builtins.int
@@ -2413,6 +2418,8 @@ class ConfigRelease(_message.Message):
     """It is promoted even if no instance subscribes to its entries, because its request has allowed the harm "unchecked"."""
     home: _builtins.str
     """The region that it is copied from; empty if it started here."""
+    rolled_back: _builtins.bool
+    """It was released, and has been undone since."""
     @_builtins.property
     def stages(self) -> Global___ConfigStages: ...
     @_builtins.property
@@ -2451,10 +2458,11 @@ class ConfigRelease(_message.Message):
         allows_unchecked: _builtins.bool = ...,
         regions: _abc.Iterable[Global___ConfigRegionRelease] | None = ...,
         home: _builtins.str = ...,
+        rolled_back: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["stages", b"stages"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["allows_unchecked", b"allows_unchecked", "applied_steps", b"applied_steps", "author", b"author", "awaits_gate", b"awaits_gate", "comment", b"comment", "ended_steps", b"ended_steps", "gate_passed", b"gate_passed", "groups", b"groups", "home", b"home", "id", b"id", "instances", b"instances", "plan_id", b"plan_id", "principal", b"principal", "regions", b"regions", "stage", b"stage", "stages", b"stages", "started_at_ms", b"started_at_ms", "state", b"state", "status", b"status", "steps", b"steps", "updated_at_ms", b"updated_at_ms"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["allows_unchecked", b"allows_unchecked", "applied_steps", b"applied_steps", "author", b"author", "awaits_gate", b"awaits_gate", "comment", b"comment", "ended_steps", b"ended_steps", "gate_passed", b"gate_passed", "groups", b"groups", "home", b"home", "id", b"id", "instances", b"instances", "plan_id", b"plan_id", "principal", b"principal", "regions", b"regions", "rolled_back", b"rolled_back", "stage", b"stage", "stages", b"stages", "started_at_ms", b"started_at_ms", "state", b"state", "status", b"status", "steps", b"steps", "updated_at_ms", b"updated_at_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

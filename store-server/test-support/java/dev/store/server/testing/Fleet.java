@@ -1,6 +1,5 @@
 package dev.store.server.testing;
 
-import java.util.Objects;
 import com.google.protobuf.ByteString;
 import dev.store.api.plan.PlanSource;
 import dev.store.api.plan.PlanSteps;
@@ -39,6 +38,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;

@@ -56,6 +56,13 @@ final class ConfigReleaseRollback extends ConfigReleaseCommand {
         if (release.getState() != ConfigRelease.State.STATE_RELEASED) {
             return abort(releases, release, authorOptions.comment);
         }
+        if (release.getRolledBack()) {
+            throw new LocalFailure(
+                    ErrorCode.VERSION_CONFLICT.name(),
+                    "release " + release.getId() + " has been rolled back already",
+                    "Nothing was changed.",
+                    ExitCode.CONFLICT);
+        }
         List<ConfigReleaseChange> changes = releases.changes(release);
         List<ConfigApplyRequest> steps = steps(releases.target(), release, changes);
         if (review.isRequest() && steps.size() > 1) {
@@ -145,6 +152,7 @@ final class ConfigReleaseRollback extends ConfigReleaseCommand {
         if (steps.isEmpty()) {
             throw new IllegalArgumentException("release " + release.getId() + " has changed nothing");
         }
+        steps.getLast().setUndoesRelease(release.getId());
         return steps.stream().map(ConfigApplyRequest.Builder::build).toList();
     }
 

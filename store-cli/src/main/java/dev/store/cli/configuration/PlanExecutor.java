@@ -80,7 +80,13 @@ final class PlanExecutor {
             check.ifPresent(after -> after.requireApplied(outcomes));
         } catch (StoreException e) {
             if (revision == 0 && awaiting.isEmpty()) {
-                throw e;
+                throw e.code() != ErrorCode.VERSION_CONFLICT
+                        ? e
+                        : new LocalFailure(
+                                e.code().name(),
+                                "another writer has changed the target since the plan was made: " + e.getMessage(),
+                                "Run the command again for a new plan.",
+                                ExitCode.CONFLICT);
             }
             throw new LocalFailure(
                     e.code().name(),

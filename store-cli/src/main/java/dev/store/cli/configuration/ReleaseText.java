@@ -15,7 +15,7 @@ final class ReleaseText {
     static final Columns<ConfigRelease> COLUMNS = new Columns<ConfigRelease>()
             .field(ReleaseText::fields)
             .cell("ID", release -> String.valueOf(release.getId()))
-            .cell("STATE", release -> state(release.getState()))
+            .cell("STATE", ReleaseText::state)
             .cell("WHEN", release -> Text.time(release.getStartedAtMs()))
             .cell("WHY", ConfigRelease::getComment)
             .cell(
@@ -24,6 +24,10 @@ final class ReleaseText {
             .flexible();
 
     private ReleaseText() {}
+
+    private static String state(ConfigRelease release) {
+        return release.getRolledBack() ? "rolled back" : state(release.getState());
+    }
 
     static String state(ConfigRelease.State state) {
         return state == ConfigRelease.State.STATE_UNSPECIFIED
@@ -42,7 +46,7 @@ final class ReleaseText {
             case STATE_RUNNING -> at.isEmpty() ? "starting" : at;
             case STATE_ABORTING, STATE_ABORTED -> "aborted" + (at.isEmpty() ? "" : " in " + at);
             case STATE_PROMOTING -> "promoting";
-            case STATE_RELEASED -> "released";
+            case STATE_RELEASED -> state(release);
             case STATE_PREPARING, STATE_UNSPECIFIED, UNRECOGNIZED ->
                 "has " + release.getAppliedSteps() + " of " + release.getSteps() + " steps";
         };
@@ -68,7 +72,7 @@ final class ReleaseText {
     /** Writes a release into the current JSON object. */
     static Json fields(Json json, ConfigRelease release) {
         json.field("id", release.getId())
-                .field("state", state(release.getState()))
+                .field("state", state(release))
                 .field("stages", StageText.of(release.getStages()))
                 .field("stage", release.getStage())
                 .field("status", release.getStatus())

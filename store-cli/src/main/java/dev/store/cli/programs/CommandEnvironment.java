@@ -160,7 +160,9 @@ final class CommandEnvironment implements Destination<Map<String, String>> {
             signal(reaction.signal());
             return true;
         }
-        decline(); Objects.requireNonNull(lastReading).needRestart(); log.accept("the values have changed; the command keeps the old ones, because --restart is not set");
+        decline();
+        Objects.requireNonNull(lastReading).needRestart();
+        log.accept("the values have changed; the command keeps the old ones, because --restart is not set");
         return false;
     }
 

@@ -1,9 +1,9 @@
 package dev.store.cli.programs;
 
-import dev.store.api.configuration.Receipts;
 import dev.store.api.client.Keys;
 import dev.store.api.configuration.ConfigValues;
 import dev.store.api.configuration.ConfigVersion;
+import dev.store.api.configuration.Receipts;
 import dev.store.api.configuration.StagedConfig.Snapshot;
 import dev.store.api.discovery.ServiceInstance;
 import dev.store.api.error.StoreException;
@@ -165,9 +165,15 @@ final class Reading {
     }
 
     /** Reports that the new versions take effect only when this process is started again. */
-void needRestart() { snapshots.forEach((feed, snapshot) -> { if (used.contains(feed) && !feed.isRunning(snapshot)) { feed.reject(snapshot, Receipts.NEEDS_RESTART); } }); }
+    void needRestart() {
+        snapshots.forEach((feed, snapshot) -> {
+            if (used.contains(feed) && !feed.isRunning(snapshot)) {
+                feed.reject(snapshot, Receipts.NEEDS_RESTART);
+            }
+        });
+    }
 
-/** Rejects the new versions. If there is none, a key or an instance is the cause, and all entries show the failure. */
+    /** Rejects the new versions. If there is none, a key or an instance is the cause, and all entries show the failure. */
     void reject(Rejection rejection) {
         String reason = rejection.published(secretInEffect || secret());
         boolean anyNew =

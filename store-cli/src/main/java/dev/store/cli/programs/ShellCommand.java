@@ -75,8 +75,9 @@ public record ShellCommand(String role, String script, Duration timeout) {
                 .redirectError(Redirect.INHERIT);
         UserEnvironment.restore(builder.environment());
         builder.environment().putAll(variables);
-        try {
-            return await(start(builder));
+        ProcessTree tree = start(builder);
+        try (var _ = new OrphanKiller(tree)) {
+            return await(tree);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the " + role + " was interrupted");

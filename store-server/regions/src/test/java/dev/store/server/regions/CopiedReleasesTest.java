@@ -43,7 +43,11 @@ class CopiedReleasesTest extends TwoRegions {
 
     /** Releases at home, and returns the report of the copy. */
     private ConfigRegionRelease release(String a, String b) {
-        long id = home.release(us.config(), Map.of("pay/a", a, "pay/b", b, "local/x", "fine: 1\nrisky: 1"), stages(1));
+        return report(
+                home.release(us.config(), Map.of("pay/a", a, "pay/b", b, "local/x", "fine: 1\nrisky: 1"), stages(1)));
+    }
+
+    private ConfigRegionRelease report(long id) {
         return home.await(
                         us.config(),
                         id,
@@ -95,6 +99,52 @@ class CopiedReleasesTest extends TwoRegions {
         assertThat(release("fee: ${local/x:fine}", "b: 1").getState()).isEqualTo(State.STATE_RELEASED);
         assertThat(List.of(eu.entry("pay/a").getVersion(), eu.entry("pay/b").getVersion()))
                 .containsExactly(3L, 1L);
+    }
+
+    @Test
+    void contentThatHasFailedInTheCopyIsTriedAgainWhenTheHomeReturnsToIt() {
+        release("fee: ${local/x:risky}", "b: 1");
+        release("fee: 3", "b: 1");
+
+        us.publish("pay/a", "fee: ${local/x:risky}");
+
+        eu.awaitError(us, "keeps its old versions of pay/a, because");
+        assertThat(eu.entries()).containsEntry("pay/a", "fee: 3");
+        assertThat(copy.reachedBy("reject")).hasSize(1);
+    }
+
+    @Test
+    void theHomeLearnsWhatAReleaseThatHasPassedInTheCopyLeavesOpen() {
+        release("fee: ${local/x:risky}", "b: 1");
+        long id = home.release(
+                us.config(),
+                Map.of(
+                        "pay/a",
+                        "fee: ${local/x:risky}",
+                        "pay/b",
+                        "b: 1",
+                        "pay/c",
+                        "c: 1",
+                        "local/x",
+                        "fine: 1\nrisky: 1"),
+                stages(1));
+        assertThat(report(id).getStatus()).contains("keeps its old versions of pay/a and 1 more");
+
+        copy.close();
+        assertThat(release("fee: 3", "b: 2").getStatus()).contains("not checked");
+    }
+
+    @Test
+    void aReleaseListsARegionThatHasTakenThePreviousOneAndIsOutOfContactNow() {
+        release("fee: 2", "b: 1");
+
+        duringOutage(() -> {
+            long id = home.release(us.config(), Map.of("pay/a", "fee: 3", "local/x", "fine: 1\nrisky: 1"), stages(1));
+
+            assertThat(home.awaitEnd(us.config(), id).getRegionsList())
+                    .containsExactly(
+                            ConfigRegionRelease.newBuilder().setRegion("eu").build());
+        });
     }
 
     @Test

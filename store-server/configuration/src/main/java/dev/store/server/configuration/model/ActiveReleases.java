@@ -44,7 +44,8 @@ public final class ActiveReleases {
         Active before = active.get(id);
         boolean same = before != null
                 && before.release.value().getState() == next.value().getState()
-                && before.release.value().getStage() == next.value().getStage() && before.release.value().getInstancesCount() == next.value().getInstancesCount();
+                && before.release.value().getStage() == next.value().getStage()
+                && before.release.value().getInstancesCount() == next.value().getInstancesCount();
         active.put(id, new Active(next, before != null && same ? before.rule : next.rule()));
         return same ? Optional.empty() : Optional.of(id);
     }

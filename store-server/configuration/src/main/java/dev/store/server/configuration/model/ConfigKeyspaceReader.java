@@ -108,6 +108,10 @@ public final class ConfigKeyspaceReader {
                         .orElse(null);
     }
 
+    public List<StagedRelease> releases(String namespace) {
+        return StagedRelease.all(view, namespace);
+    }
+
     public Optional<StagedRelease> release(String namespace, long id) {
         return view.get(Scope.records(namespace).key(StagedRelease.key(id)), revision)
                 .map(row -> StagedRelease.of(namespace, row));

@@ -1,12 +1,15 @@
 package dev.store.server.configuration.release;
 
 import com.google.common.base.Ascii;
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigRelease;
 import dev.store.api.v1.ConfigReleaseStep;
 import dev.store.api.v1.ConfigRetention;
 import dev.store.api.v1.ConfigViolation;
@@ -23,6 +26,7 @@ import dev.store.server.configuration.content.schema.AttachedSchema;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.ConfigRequests;
 import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.StagedRelease;
 import dev.store.server.configuration.model.StoredHead;
 import dev.store.server.configuration.release.ChangeSet.Option;
 import dev.store.server.kernel.records.RecordCommand;
@@ -316,11 +320,32 @@ public final class Evaluation {
                 .filter(effect -> staging == null || staging.add(effect))
                 .forEach(transaction::add);
         references.markUses();
+        if (changes.request() instanceof ConfigApplyRequest apply && apply.getUndoesRelease() != 0) {
+            markRolledBack(apply.getUndoesRelease());
+        }
         if (staging != null) {
             RecordCreator requester = stamp == null ? null : stamp.publisher();
             staging.writeTo(attempt.command, requester == null ? null : requester.principal());
         }
         return attempt.command;
+    }
+
+    /** Only a write of a release's own entries and schemas can mark it. */
+    private void markRolledBack(long id) {
+        String namespace = attempt.caller.namespace();
+        StagedRelease undone = attempt.stored
+                .release(namespace, id)
+                .filter(release -> release.value().getState() == ConfigRelease.State.STATE_RELEASED
+                        && !release.value().getRolledBack())
+                .filter(release -> attempt.stored.changes(release).stream()
+                        .map(change -> EntryName.of(namespace, change.getKey()))
+                        .collect(Collectors.toSet())
+                        .containsAll(Lists.transform(effects, Effect::name)))
+                .orElseThrow(() -> new StoreException(
+                        ErrorCode.VERSION_CONFLICT,
+                        "undoes_release: " + id
+                                + " (expected: a release of these entries that has not been rolled back)"));
+        undone.replace(attempt.command, undone.value().toBuilder().setRolledBack(true));
     }
 
     Attempt attempt() {

@@ -1,8 +1,5 @@
 package dev.store.server.configuration.release;
 
-import java.util.Objects;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -29,10 +26,13 @@ import dev.store.server.kernel.records.RecordCommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -42,7 +42,7 @@ public final class PublishValidator {
     private final ConfigView view;
     private final Authorizer authorizer;
     private final Map<String, ContentRule> rules;
-private final ValidContents planned = new ValidContents();
+    private final ValidContents planned = new ValidContents();
 
     /**
      * @param rules extra validation for groups whose content the server interprets
@@ -64,11 +64,24 @@ private final ValidContents planned = new ValidContents();
     }
 
     /** Runs the validation of a plan's version once for the plan and its step. A group's rule may depend on more, so it runs each time. */
-List<String> once(EntryName name, ConfigEntry version, Function<EntryName, @Nullable AttachedSchema> schemas, Supplier<List<String>> validation) {
-return rules.containsKey(name.group()) ? validation.get() : planned.validate(name, version, Stream.of(name, name.wholeGroup()).map(schemas).filter(Objects::nonNull).toList(), validation);
-}
+    List<String> once(
+            EntryName name,
+            ConfigEntry version,
+            Function<EntryName, @Nullable AttachedSchema> schemas,
+            Supplier<List<String>> validation) {
+        return rules.containsKey(name.group())
+                ? validation.get()
+                : planned.validate(
+                        name,
+                        version,
+                        Stream.of(name, name.wholeGroup())
+                                .map(schemas)
+                                .filter(Objects::nonNull)
+                                .toList(),
+                        validation);
+    }
 
-boolean hasSchema(EntryName name) {
+    boolean hasSchema(EntryName name) {
         return view.schema(name) != null || view.schema(name.wholeGroup()) != null;
     }
 

@@ -1,11 +1,13 @@
 package dev.store.server.configuration.release;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigRegionRelease;
 import dev.store.api.v1.ConfigRelease;
 import dev.store.api.v1.ConfigReleaseChange;
 import dev.store.api.v1.ConfigReleaseStep;
@@ -175,6 +177,26 @@ final class Staging {
         return true;
     }
 
+    /** The regions that have reported on the previous release of these groups. One that is down now must not go unnoticed. */
+    private List<ConfigRegionRelease> expectedRegions(Set<String> groups) {
+        Set<String> listed =
+                Set.copyOf(Lists.transform(before.value().getRegionsList(), ConfigRegionRelease::getRegion));
+        List<ConfigRelease> released = attempt.stored.releases(before.namespace()).reversed().stream()
+                .map(StagedRelease::value)
+                .filter(release -> release.getState() == ConfigRelease.State.STATE_RELEASED)
+                .toList();
+        // A region that has reported on a release of several groups may copy only one of them.
+        return released.stream()
+                .filter(release -> groups.containsAll(release.getGroupsList()))
+                .limit(1)
+                .flatMap(release -> release.getRegionsList().stream())
+                .filter(region -> region.getStateValue() != 0 && !listed.contains(region.getRegion()))
+                .map(region -> ConfigRegionRelease.newBuilder()
+                        .setRegion(region.getRegion())
+                        .build())
+                .toList();
+    }
+
     /** @param requester the principal that has requested an approved write; null if it is the caller's own */
     void writeTo(RecordCommand command, @Nullable String requester) {
         ConfigRelease release = before.value();
@@ -191,7 +213,8 @@ final class Staging {
                                 .setAppliedSteps(release.getAppliedSteps() + 1)
                                 .setPrincipal(Objects.requireNonNullElse(requester, release.getPrincipal()))
                                 .clearGroups()
-                                .addAllGroups(groups))
+                                .addAllGroups(groups)
+                                .addAllRegions(isLastStep() ? expectedRegions(groups) : List.of()))
                 .put(StagedRelease.stepKey(release.getId(), release.getAppliedSteps()), own.build())
                 .thenRead(StagedRelease.key(release.getId()));
     }

@@ -1,7 +1,5 @@
 package dev.store.server.configuration.release;
 
-import java.util.ArrayList;
-import java.util.function.Supplier;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
@@ -29,9 +27,11 @@ import dev.store.server.configuration.model.StoredHead;
 import dev.store.server.configuration.model.VersionNumbers;
 import dev.store.server.configuration.release.ChangeSet.Option;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Validates the edits that add a version to an entry, and builds those versions. */
@@ -215,7 +215,10 @@ final class Versions {
         DraftFormats.keepMetadata(draft, before.current(), next);
         ConfigEntry version = next.build();
         Supplier<List<String>> validation = () -> check(name, version, restores, restores || draft.getRestored());
-(changes.has(Option.PLANNED) ? context.validator().once(name, version, attempt::schema, validation) : validation.get()).forEach(warnings);
+        (changes.has(Option.PLANNED)
+                        ? context.validator().once(name, version, attempt::schema, validation)
+                        : validation.get())
+                .forEach(warnings);
         secrets.warnings(before, draft, version).forEach(warnings);
         List<String> emptied = EmptyContent.of(name, before, version);
         if (!emptied.isEmpty() && differs(before, next)) {
@@ -225,7 +228,8 @@ final class Versions {
     }
 
     /** Fails if the content is invalid, and returns the warnings. */
-private List<String> check(EntryName name, ConfigEntry next, boolean restores, boolean wasStored) { List<String> warnings = new ArrayList<>();
+    private List<String> check(EntryName name, ConfigEntry next, boolean restores, boolean wasStored) {
+        List<String> warnings = new ArrayList<>();
         context.validator().content(name, next, attempt::schema).ifPresent(difference -> {
             if (name.group().equals(SpringCompatibilityCheck.GROUP) && !restores) {
                 throw new StoreException(
@@ -246,7 +250,8 @@ private List<String> check(EntryName name, ConfigEntry next, boolean restores, b
                 .ifPresent(repeated -> warnings.add(name + ": "
                         + (next.getSecret()
                                 ? "a key is repeated or a line is ambiguous; " + SecretErrors.WITHHELD
-                                : repeated))); return warnings;
+                                : repeated)));
+        return warnings;
     }
 
     private boolean differs(EntryState before, ConfigEntry.Builder version) {

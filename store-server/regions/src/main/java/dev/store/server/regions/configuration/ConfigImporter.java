@@ -25,6 +25,7 @@ import dev.store.server.regions.copy.CopiedData;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -278,7 +279,8 @@ final class ConfigImporter implements CopiedData.Importer {
             } else if (trial.hasFailed() && trial.current() && !accepted) {
                 failed.addAll(trial.versions());
                 report(tried, ConfigRelease.State.STATE_ABORTED, local.getStatus());
-                held = "group " + String.join(", ", groups) + " keeps its old versions, because release "
+                held = "group " + String.join(", ", groups) + " keeps its old versions of " + some(trial.versions())
+                        + ", because release "
                         + local.getId() + " failed here: " + local.getStatus() + "; release a fix in region "
                         + fence.id().region() + ", or run \"store region resume "
                         + fence.id().region() + " --accept\"";
@@ -291,12 +293,21 @@ final class ConfigImporter implements CopiedData.Importer {
             trying = true;
             return false;
         }
-        report(due.values(), ConfigRelease.State.STATE_RELEASED, "");
+        report(
+                due.values(),
+                ConfigRelease.State.STATE_RELEASED,
+                failed.isEmpty()
+                        ? trials.remark(due.keySet())
+                        : "but it still keeps its old versions of " + some(failed) + ", which have failed there");
         due.clear();
         if (failed.isEmpty()) {
             pendingSchemas.clear();
         }
         return failed.isEmpty();
+    }
+
+    private static String some(Set<EntryName> names) {
+        return Collections.min(names) + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "");
     }
 
     private void report(Collection<ConfigEntry> versions, ConfigRelease.State state, String status) {

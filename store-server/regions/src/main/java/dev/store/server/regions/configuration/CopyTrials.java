@@ -1,5 +1,6 @@
 package dev.store.server.regions.configuration;
 
+import com.google.common.collect.Maps;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigRelease.State;
 import dev.store.api.v1.ConfigStages;
@@ -75,7 +76,7 @@ record CopyTrials(ConfigContext context, ImportFence fence) {
     }
 
     /**
-     * The stages in which to take some versions: those of the newest staged release among them. The first copy of a group, and one that an
+     * The stages in which to take some versions: those of the newest staged release among them, or of a failed trial of their content. The first copy of a group, and one that an
      * operator has accepted, take none. A gate command runs only at home.
      */
     @Nullable
@@ -89,8 +90,57 @@ record CopyTrials(ConfigContext context, ImportFence fence) {
                 .max(Comparator.comparing(
                                 (ConfigEntry version) -> version.getStages().getStagesCount() > 0)
                         .thenComparingLong(version -> version.getOrigin().getRevision()))
-                .map(version -> version.getStages().toBuilder().clearGated().build())
+                .map(ConfigEntry::getStages)
+                .or(() -> stagesOfFailed(pending))
+                .map(stages -> stages.toBuilder().clearGated().build())
                 .orElse(null);
+    }
+
+    /** The stages of a trial that did not pass one of these contents. A rollback at the home, where it did pass, can bring it back. */
+    private Optional<ConfigStages> stagesOfFailed(Map<EntryName, ConfigEntry> pending) {
+        Map<EntryName, ConfigEntry> open = Maps.filterEntries(
+                pending,
+                next -> !next.getValue().getDeleted()
+                        && !fence.isAccepted(next.getKey().group())
+                        && !isCopied(next.getKey(), next.getValue()));
+        return read(stored -> stored.releases(fence.id().namespace()).stream()
+                .filter(release -> release.value().getState() == State.STATE_ABORTED
+                        && !release.value().getHome().isEmpty())
+                .filter(release -> stored.changes(release).stream()
+                        .filter(change -> !change.hasSchema())
+                        .anyMatch(change -> {
+                            EntryName name = EntryName.of(release.namespace(), change.getKey());
+                            ConfigEntry next = open.get(name);
+                            return next != null
+                                    && stored.findVersion(name, change.getVersion())
+                                            .filter(ConfigEntry::getGray)
+                                            .filter(tried -> context.secrets()
+                                                    .open(stored, name, tried)
+                                                    .getContent()
+                                                    .equals(next.getContent()))
+                                            .isPresent();
+                        }))
+                .map(release -> release.value().getStages())
+                .findFirst());
+    }
+
+    /** What the trials that have promoted some versions say about them, such as that no instance has checked them. */
+    String remark(Set<EntryName> promoted) {
+        List<Long> ids = promoted.stream()
+                .flatMap(name -> Stream.ofNullable(context.view().entry(name)))
+                .flatMap(state -> Stream.ofNullable(state.current()))
+                .map(ConfigEntry::getRelease)
+                .filter(id -> id != 0)
+                .distinct()
+                .toList();
+        return ids.isEmpty()
+                ? ""
+                : read(stored -> ids.stream()
+                        .flatMap(id -> stored.release(fence.id().namespace(), id).stream())
+                        .map(release -> release.value().getStatus())
+                        .filter(status -> !status.isEmpty())
+                        .findFirst()
+                        .orElse(""));
     }
 
     private boolean hasEntries(EntryName group) {

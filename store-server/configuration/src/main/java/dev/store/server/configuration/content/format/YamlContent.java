@@ -6,11 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.api.lowlevel.Parse;
-import org.snakeyaml.engine.v2.events.AliasEvent;
-import org.snakeyaml.engine.v2.events.CollectionStartEvent;
-import org.snakeyaml.engine.v2.events.Event;
-import org.snakeyaml.engine.v2.events.ScalarEvent;
 import org.snakeyaml.engine.v2.exceptions.Mark;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
@@ -57,7 +52,7 @@ final class YamlContent {
 
     static List<JsonNode> documents(String text, boolean asWritten) throws ContentParser.Malformed {
         try {
-            
+
             List<JsonNode> documents = new ArrayList<>();
             YamlTree tree = new YamlTree(asWritten);
             BoundedComposer composer = new BoundedComposer(SETTINGS, text);
@@ -65,7 +60,9 @@ final class YamlContent {
                 documents.add(tree.of(composer.next()));
             }
             return documents;
-        } catch (BoundedParser.Refused e) { throw e.reason; } catch (MarkedYamlEngineException e) {
+        } catch (BoundedParser.Refused e) {
+            throw e.reason;
+        } catch (MarkedYamlEngineException e) {
             Mark mark = e.getProblemMark().orElse(null);
             String problem = e.getProblem() == null ? String.valueOf(e.getMessage()) : e.getProblem();
             throw mark == null
@@ -75,6 +72,4 @@ final class YamlContent {
             throw new ContentParser.Malformed(YamlErrors.describe(e), 0, 0);
         }
     }
-
-    
 }

@@ -1,7 +1,7 @@
 package dev.store.server.configuration.content.format;
 
-import com.google.protobuf.Value;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Value;
 import dev.store.api.Limits;
 import dev.store.api.format.JsonComments;
 import dev.store.api.text.FileText;

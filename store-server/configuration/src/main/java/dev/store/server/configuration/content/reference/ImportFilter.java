@@ -28,20 +28,24 @@ final class ImportFilter {
      */
     static boolean mayNameImport(String text) {
         return text.indexOf('\\') >= 0 || hasEnd(text, END.charAt(0)) || hasEnd(text, Ascii.toUpperCase(END.charAt(0)));
-}
+    }
 
-/** Jumps from one first letter to the next, which is many times faster than a test of each character. */
-private static boolean hasEnd(String text, char first) {
-for (int start = text.indexOf(first); start >= 0; start = text.indexOf(first, start + 1)) {
-int matched = 1;
-for (int i = start + 1; i < text.length() && matched > 0; i++) {
-int lower = text.charAt(i) | 0x20;
-if (lower >= 'a' && lower <= 'z') {
-matched = lower == END.charAt(matched) ? matched + 1 : 0;
-if (matched == END.length()) { return true; }
-} } }
-return false;
-}
+    /** Jumps from one first letter to the next, which is many times faster than a test of each character. */
+    private static boolean hasEnd(String text, char first) {
+        for (int start = text.indexOf(first); start >= 0; start = text.indexOf(first, start + 1)) {
+            int matched = 1;
+            for (int i = start + 1; i < text.length() && matched > 0; i++) {
+                int lower = text.charAt(i) | 0x20;
+                if (lower >= 'a' && lower <= 'z') {
+                    matched = lower == END.charAt(matched) ? matched + 1 : 0;
+                    if (matched == END.length()) {
+                        return true;
+                    }
+                }
+            }
+        }
+        return false;
+    }
 
     /**
      * Whether well-formed content can have an import once its placeholders are replaced.

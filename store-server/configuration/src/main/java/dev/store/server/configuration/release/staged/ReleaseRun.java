@@ -37,9 +37,9 @@ final class ReleaseRun {
     private final BooleanSupplier settled;
 
     private @Nullable HealthGate gate;
-    
-/** The stage and the number of instances of the round that the gate checks. */
-private List<Integer> gateRound = List.of();
+
+    /** The stage and the number of instances of the round that the gate checks. */
+    private List<Integer> gateRound = List.of();
 
     ReleaseRun(List<ConfigReleaseChange> changes, Duration grace, LongSupplier nanoTime, BooleanSupplier settled) {
         this.changes = changes.stream()
@@ -91,7 +91,8 @@ private List<Integer> gateRound = List.of();
 
     private HealthGate gate(ConfigRelease release) {
         List<Integer> round = List.of(release.getStage(), release.getInstancesCount());
-if (gate == null || !round.equals(gateRound)) { gateRound = round;
+        if (gate == null || !round.equals(gateRound)) {
+            gateRound = round;
             gate = new HealthGate(Duration.ofMillis(release.getStages().getSoakMs()), grace, false, nanoTime);
             release.getInstancesList().forEach(gate::expect);
             if (!settled.getAsBoolean()) {
@@ -122,8 +123,9 @@ if (gate == null || !round.equals(gateRound)) { gateRound = round;
     /** Begins the next round or stage that reaches a further instance, or else the promotion. */
     private ConfigRelease.Builder advance(ConfigRelease value, StageSelection selection) {
         List<ConfigStage> stages = value.getStages().getStagesList();
-        boolean hasRounds = value.getStage() > 0 && !stages.get(value.getStage() - 1).hasPercent();
-for (int stage = value.getStage() + (hasRounds ? 0 : 1); stage <= stages.size(); stage++) {
+        boolean hasRounds =
+                value.getStage() > 0 && !stages.get(value.getStage() - 1).hasPercent();
+        for (int stage = value.getStage() + (hasRounds ? 0 : 1); stage <= stages.size(); stage++) {
             List<ConfigReleaseInstance> instances = selection.of(stages.get(stage - 1), value.getInstancesList());
             if (stage == stages.size()
                     ? selection.hasOthers(value.getInstancesList())

@@ -109,8 +109,9 @@ final class StageSelection {
         pool.stream()
                 .filter(one -> chosen.containsKey(one.state.getId()))
                 .forEach(one -> one.entries.stream().forEach(selected::add));
-Set<Integer> tried = Set.copyOf(selected.elementSet());
-IntPredicate full = entry -> !stage.hasPercent() && !tried.contains(entry) && selected.count(entry) >= stage.getInstances();
+        Set<Integer> tried = Set.copyOf(selected.elementSet());
+        IntPredicate full =
+                entry -> !stage.hasPercent() && !tried.contains(entry) && selected.count(entry) >= stage.getInstances();
         for (Candidate one : pool) {
             IntPredicate needed = entry -> one.state.getReady()
                     ? selected.count(entry)
@@ -118,7 +119,9 @@ IntPredicate full = entry -> !stage.hasPercent() && !tried.contains(entry) && se
                                     ? Math.ceilDiv(subscribers.count(entry) * stage.getPercent(), 100)
                                     : stage.getInstances())
                     : !tested.get(entry);
-            if (!chosen.containsKey(one.state.getId()) && one.entries.stream().anyMatch(needed) && one.entries.stream().noneMatch(full)) {
+            if (!chosen.containsKey(one.state.getId())
+                    && one.entries.stream().anyMatch(needed)
+                    && one.entries.stream().noneMatch(full)) {
                 chosen.put(one.state.getId(), one.state);
                 one.entries.stream().forEach(selected::add);
                 tested.or(one.entries);

@@ -55,17 +55,18 @@ class StageSelectionTest {
     }
 
     @Test
-void anEntryThatNoInstanceHasTriedReachesNoMoreThanTheCount() {
-StageSelection selection = new StageSelection(List.of(healthy("a/h/1", 0, 1), healthy("b/h/1", 0, 2), healthy("b/h/2", 0, 2), healthy("c/h/1", 0, 3)));
-List<ConfigReleaseInstance> first = selection.of(ONE, List.of());
-List<ConfigReleaseInstance> second = selection.of(ONE, first);
+    void anEntryThatNoInstanceHasTriedReachesNoMoreThanTheCount() {
+        StageSelection selection = new StageSelection(List.of(
+                healthy("a/h/1", 0, 1), healthy("b/h/1", 0, 2), healthy("b/h/2", 0, 2), healthy("c/h/1", 0, 3)));
+        List<ConfigReleaseInstance> first = selection.of(ONE, List.of());
+        List<ConfigReleaseInstance> second = selection.of(ONE, first);
 
-assertThat(ids(first)).containsExactly("a/h/1");
-assertThat(ids(second)).containsExactly("a/h/1", "b/h/1", "c/h/1");
-assertThat(selection.of(ONE, second)).isEqualTo(second);
-}
+        assertThat(ids(first)).containsExactly("a/h/1");
+        assertThat(ids(second)).containsExactly("a/h/1", "b/h/1", "c/h/1");
+        assertThat(selection.of(ONE, second)).isEqualTo(second);
+    }
 
-@Test
+    @Test
     void aPercentageIsRoundedUpForEachServiceAndKeepsTheEarlierInstances() {
         StageSelection selection = new StageSelection(Stream.concat(
                         IntStream.range(10, 31).mapToObj(i -> healthy("a/h/" + i, 0)),

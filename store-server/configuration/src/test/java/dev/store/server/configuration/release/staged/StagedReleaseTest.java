@@ -176,22 +176,45 @@ class StagedReleaseTest {
     }
 
     @Test
-void servicesThatShareAnEntryTryItOneFirstAndThenTheirOwnEntries() {
-List.of("x", "y", "z").forEach(service -> fleet.start(cluster.node(0).channel(), service, 2, "shared", service));
-Map<String, String> commit = new HashMap<>(OLD);
-List.of("shared", "x", "y", "z").forEach(group -> commit.put(group + "/e", "in: " + group));
-long id = fleet.release(config, commit, stages(1).toBuilder().setGated(true).build());
+    void servicesThatShareAnEntryTryItOneFirstAndThenTheirOwnEntries() {
+        List.of("x", "y", "z")
+                .forEach(service -> fleet.start(cluster.node(0).channel(), service, 2, "shared", service));
+        Map<String, String> commit = new HashMap<>(OLD);
+        List.of("shared", "x", "y", "z").forEach(group -> commit.put(group + "/e", "in: " + group));
+        long id = fleet.release(
+                config, commit, stages(1).toBuilder().setGated(true).build());
 
-for (int reached : List.of(1, 3)) {
-ConfigRelease round = fleet.await(config, id, release -> release.getAwaitsGate() && release.getInstancesCount() == reached);
-assertThat(round.getStage()).isEqualTo(1);
-assertThat(fleet.reachedBy("in: shared")).hasSize(reached);
-config.decideRelease(decision(id).setPassStage(1).build());
-}
-assertThat(fleet.await(config, id, release -> release.getStage() > 1).getInstancesCount()).isEqualTo(6);
-}
+        for (int reached : List.of(1, 3)) {
+            ConfigRelease round = fleet.await(
+                    config, id, release -> release.getAwaitsGate() && release.getInstancesCount() == reached);
+            assertThat(round.getStage()).isEqualTo(1);
+            assertThat(fleet.reachedBy("in: shared")).hasSize(reached);
+            config.decideRelease(decision(id).setPassStage(1).build());
+        }
+        assertThat(fleet.await(config, id, release -> release.getStage() > 1).getInstancesCount())
+                .isEqualTo(6);
+    }
 
-@Test
+    @Test
+    void onlyAWriteOfItsOwnEntriesMarksAReleaseAsRolledBack() {
+        long id = fleet.release(config, Map.of("pay/a", "fee: 2", "pay/gone", "x: 1"), stages(1));
+        fleet.awaitEnd(config, id);
+        ConfigApplyRequest.Builder undo =
+                ConfigApplyRequest.newBuilder().setNamespace(namespace).setUndoesRelease(id);
+        refused(
+                ErrorCode.VERSION_CONFLICT,
+                () -> config.apply(undo.clone()
+                        .addDrafts(typed("pay/other", ConfigType.CONFIG_TYPE_YAML, "x: 2"))
+                        .build()));
+        undo.addRestorationsBuilder().setKey(key("pay/a")).setVersion(1);
+
+        config.apply(undo.build());
+
+        assertThat(fleet.awaitEnd(config, id).getRolledBack()).isTrue();
+        awaitAll(OLD);
+    }
+
+    @Test
     void troubleThatAllInstancesShareHoldsTheStageUntilItIsOver() {
         long id = fleet.release(
                 config,
