@@ -220,7 +220,8 @@ public final class HealthGate {
             Instance first = failed.stream()
                     .min(Comparator.comparingLong(instance -> instance.failedSince))
                     .orElse(null);
-            // A registered instance is compared only with registered ones. Each restart of the failed instance can leave an
+            // A registered instance is compared only with registered ones. Each restart of the failed instance can
+            // leave an
             // unregistered name behind, under which it has subscribed before its registration.
             boolean registered = first != null && first.wasHealthy;
             List<Instance> others = service.stream()

@@ -46,7 +46,8 @@ class ExamplesIT {
 
     /** Two regions, a real nginx, and twelve instances of services in Spring, Python and Go. */
     @Test
-    void theProductionExampleFailsNoRequestAndStopsEachBadCommitAtOneInstance() throws IOException, InterruptedException {
+    void theProductionExampleFailsNoRequestAndStopsEachBadCommitAtOneInstance()
+            throws IOException, InterruptedException {
         String python = prepare("clients/python/environment", "test");
         String payouts = directory.resolve("programs/payouts").toString();
         prepare("go", "build", "-C", "clients/go", "-o", payouts, "./examples/payouts");

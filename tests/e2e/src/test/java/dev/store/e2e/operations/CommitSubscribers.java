@@ -28,8 +28,7 @@ import org.jspecify.annotations.Nullable;
  * entries, and every second one resolves placeholders. An observer without an id follows only an entry that changes through its placeholders.
  */
 final class CommitSubscribers {
-    static final List<String> INSTANCES =
-            List.of("pay/a/1", "pay/b/1", "pay/c/1", "pay/d/1", "web/a/1", "web/b/1");
+    static final List<String> INSTANCES = List.of("pay/a/1", "pay/b/1", "pay/c/1", "pay/d/1", "web/a/1", "web/b/1");
 
     /** The instances and the observer. */
     static final int COUNT = INSTANCES.size() + 1;
@@ -41,7 +40,8 @@ final class CommitSubscribers {
      * @param beforeResponse runs in each instance that receives it, before the instance accepts or rejects it
      * @param onArrival gets the id of each subscriber that receives it, and its version of {@link MarkedCommit#APP}, or 0 for the observer
      */
-    record Candidate(MarkedCommit commit, Set<String> rejecting, Runnable beforeResponse, BiConsumer<String, Long> onArrival) {}
+    record Candidate(
+            MarkedCommit commit, Set<String> rejecting, Runnable beforeResponse, BiConsumer<String, Long> onArrival) {}
 
     private final StoreClient client;
     private final List<Subscriber> subscribers = new ArrayList<>();
@@ -70,7 +70,12 @@ final class CommitSubscribers {
     }
 
     private static ConfigPlan allEntries(StoreClient client) {
-        return client.config().follow().group("pay").group("web").group("shared").group("vault");
+        return client.config()
+                .follow()
+                .group("pay")
+                .group("web")
+                .group("shared")
+                .group("vault");
     }
 
     void expect(Candidate next) {
@@ -119,14 +124,17 @@ final class CommitSubscribers {
             String name = change.name().toString();
             entries.compute(
                     name,
-                    (_, _) -> change.version().deleted() ? null : change.version().text());
+                    (_, _) ->
+                            change.version().deleted() ? null : change.version().text());
             Candidate next = candidate;
             if (name.equals(MarkedCommit.APP)) {
                 appVersion = change.version().number();
-                if (next != null && change.version().text().equals(view(next.commit()).get(name))) {
+                if (next != null
+                        && change.version().text().equals(view(next.commit()).get(name))) {
                     next.beforeResponse().run();
                     if (next.rejecting().contains(id)) {
-                        throw new IllegalStateException("cannot use " + change.version().text());
+                        throw new IllegalStateException(
+                                "cannot use " + change.version().text());
                     }
                 }
             }

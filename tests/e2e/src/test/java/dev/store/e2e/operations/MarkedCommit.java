@@ -63,8 +63,12 @@ record MarkedCommit(int number, Map<String, String> entries) {
 
     private String resolve(String text) {
         return PLACEHOLDER.matcher(text).replaceAll(placeholder -> {
-            Matcher value = Pattern.compile(placeholder.group(2) + ": \"(.*)\"").matcher(entries.get(placeholder.group(1)));
-            return value.results().map(found -> resolve(found.group(1))).findFirst().orElseThrow();
+            Matcher value =
+                    Pattern.compile(placeholder.group(2) + ": \"(.*)\"").matcher(entries.get(placeholder.group(1)));
+            return value.results()
+                    .map(found -> resolve(found.group(1)))
+                    .findFirst()
+                    .orElseThrow();
         });
     }
 

@@ -169,7 +169,10 @@ class RandomStagedReleasesIT {
             subscribers.put(
                     namespace,
                     new CommitSubscribers(
-                            clients.stream().map(one -> one.namespace(namespace)).toList(), first));
+                            clients.stream()
+                                    .map(one -> one.namespace(namespace))
+                                    .toList(),
+                            first));
         }
         as("admin").succeed("config approval require pay -n " + GUARDED);
     }
@@ -194,8 +197,8 @@ class RandomStagedReleasesIT {
 
     /** Each client lists another member first. */
     private StoreClient connect(int member) {
-        List<String> endpoints =
-                new ArrayList<>(cluster.nodes().stream().map(Node::clientEndpoint).toList());
+        List<String> endpoints = new ArrayList<>(
+                cluster.nodes().stream().map(Node::clientEndpoint).toList());
         Collections.rotate(endpoints, member);
         return StoreClient.builder()
                 .endpoints(String.join(",", endpoints))
@@ -247,7 +250,10 @@ class RandomStagedReleasesIT {
         final Map<Long, Set<String>> reached = new ConcurrentHashMap<>();
 
         final Queue<CompletableFuture<?>> sizeChecks = new ConcurrentLinkedQueue<>();
-        final long earlierRelease = releases().stream().mapToLong(release -> release.get("id").getAsLong()).max().orElse(0);
+        final long earlierRelease = releases().stream()
+                .mapToLong(release -> release.get("id").getAsLong())
+                .max()
+                .orElse(0);
 
         /** Whether the fault has met a running release. */
         boolean hit;
@@ -279,7 +285,9 @@ class RandomStagedReleasesIT {
                 case KILL_COMMAND -> killCommand(line);
             }
             JsonObject release = Await.value(
-                    LIMIT, "the end of the release", () -> last().filter(one -> is(one, "released") || is(one, "aborted")));
+                    LIMIT,
+                    "the end of the release",
+                    () -> last().filter(one -> is(one, "released") || is(one, "aborted")));
             log.add("  " + release);
             boolean good = defect == Defect.NONE && !(fault == Fault.ABORT && hit);
             assertThat(release.get("state").getAsString()).isEqualTo(good ? "released" : "aborted");
@@ -306,8 +314,8 @@ class RandomStagedReleasesIT {
                 as("admin").succeed(apply(commit, "staging"));
             }
             String gate = defect == Defect.FAILS_GATE ? "test $STORE_STAGE -lt " + failingStage : "true";
-            return (promotes ? "config promote staging " + namespace + OPTIONS : apply(commit, namespace)) + " --stages "
-                    + stages + " --soak 100ms" + (gated ? " --gate '" + gate + "'" : "");
+            return (promotes ? "config promote staging " + namespace + OPTIONS : apply(commit, namespace))
+                    + " --stages " + stages + " --soak 100ms" + (gated ? " --gate '" + gate + "'" : "");
         }
 
         /** The command only submits a change request. The approval starts the release. */
@@ -391,7 +399,8 @@ class RandomStagedReleasesIT {
 
         private void received() {
             if (receivers.incrementAndGet() >= faultReach && holds && fault != Fault.NONE) {
-                injected.completeOnTimeout(false, LIMIT.toSeconds(), TimeUnit.SECONDS).join();
+                injected.completeOnTimeout(false, LIMIT.toSeconds(), TimeUnit.SECONDS)
+                        .join();
             }
         }
 
@@ -423,7 +432,8 @@ class RandomStagedReleasesIT {
         private long appVersion(JsonObject release) {
             return json("config release show " + release.get("id")).getAsJsonArray("changes").asList().stream()
                     .map(JsonElement::getAsJsonObject)
-                    .filter(change -> MarkedCommit.APP.endsWith(change.get("name").getAsString()))
+                    .filter(change ->
+                            MarkedCommit.APP.endsWith(change.get("name").getAsString()))
                     .findFirst()
                     .orElseThrow()
                     .get("version")
@@ -435,13 +445,22 @@ class RandomStagedReleasesIT {
                     List.of(promotes ? "by promote" : "by apply", gated ? "with a gate" : "without a gate"));
             String status = release.get("status").getAsString();
             Map.of(
-                            "after approval", namespace.equals(GUARDED),
-                            "with a deletion", !commit.entries().keySet().containsAll(before.entries().keySet()),
-                            "in several transactions", commit.entries().size() > 256,
-                            "in a later stage", is(release, "aborted") && release.get("stage").getAsInt() > 1,
-                            "after " + fault, hit && (fault != Fault.ABORT || defect == Defect.NONE),
-                            "as " + Defect.REJECTED, status.contains("was rejected by"),
-                            "as " + Defect.FAILS_GATE, status.contains("gate command"))
+                            "after approval",
+                            namespace.equals(GUARDED),
+                            "with a deletion",
+                            !commit.entries()
+                                    .keySet()
+                                    .containsAll(before.entries().keySet()),
+                            "in several transactions",
+                            commit.entries().size() > 256,
+                            "in a later stage",
+                            is(release, "aborted") && release.get("stage").getAsInt() > 1,
+                            "after " + fault,
+                            hit && (fault != Fault.ABORT || defect == Defect.NONE),
+                            "as " + Defect.REJECTED,
+                            status.contains("was rejected by"),
+                            "as " + Defect.FAILS_GATE,
+                            status.contains("gate command"))
                     .forEach((kind, applies) -> {
                         if (applies) {
                             kinds.add(kind);
