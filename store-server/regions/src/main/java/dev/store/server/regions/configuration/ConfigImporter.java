@@ -250,7 +250,8 @@ final class ConfigImporter implements CopiedData.Importer {
      */
     private boolean release(
             Set<String> groups, Map<EntryName, ConfigEntry> pending, Map<EntryName, ConfigSchema> pendingSchemas) {
-        Set<EntryName> failed = new HashSet<>();
+        if (pending.values().stream().anyMatch(ConfigEntry::hasStages)) { releaseAhead(trials.independent(pending)); }
+Set<EntryName> failed = new HashSet<>();
         boolean accepted = groups.stream().anyMatch(fence::isAccepted);
         for (CopyTrials.Trial trial : trials.of(pending)) {
             ConfigRelease local = trial.release().value();
@@ -306,7 +307,19 @@ final class ConfigImporter implements CopiedData.Importer {
         return failed.isEmpty();
     }
 
-    private static String some(Set<EntryName> names) {
+    /** Lets ordinary publications pass a staged release, unless they refer to its values, or need stages themselves. */
+private void releaseAhead(Map<EntryName, ConfigEntry> independent) {
+try {
+if (!independent.isEmpty() && trials.stages(independent) == null) {
+release.write(independent, Map.of(), null);
+independent.clear();
+}
+} catch (StoreException | CompletionException e) {
+if (GrpcErrors.fromGrpc(e).code() != ErrorCode.PLACEHOLDER_UNRESOLVED) { throw e; }
+}
+}
+
+private static String some(Set<EntryName> names) {
         return Collections.min(names) + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "");
     }
 

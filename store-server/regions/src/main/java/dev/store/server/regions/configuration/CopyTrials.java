@@ -143,7 +143,23 @@ record CopyTrials(ConfigContext context, ImportFence fence) {
                         .orElse(""));
     }
 
-    private boolean hasEntries(EntryName group) {
+    /**
+ * The versions of ordinary publications that need not wait for a staged release. Each directly follows the version that this region
+ * has, so it cannot contain a change of a release that has not passed here.
+ */
+Map<EntryName, ConfigEntry> independent(Map<EntryName, ConfigEntry> pending) {
+Set<Long> bound = pending.entrySet().stream().filter(next -> next.getValue().hasStages() || !follows(next.getKey(), next.getValue()))
+.map(next -> next.getValue().getOrigin().getRevision()).collect(Collectors.toSet());
+return Maps.filterValues(pending, version -> !bound.contains(version.getOrigin().getRevision()));
+}
+
+private boolean follows(EntryName name, ConfigEntry version) {
+EntryState state = context.view().entry(name);
+ConfigEntry current = state == null ? null : state.current();
+return (state == null || state.canary() == null) && version.getOrigin().getVersion() == (current == null ? 0 : current.getOrigin().getVersion()) + 1;
+}
+
+private boolean hasEntries(EntryName group) {
         EntryName first = context.view().entriesAfter(group, true).ceilingKey(group);
         return first != null && first.wholeGroup().equals(group);
     }
