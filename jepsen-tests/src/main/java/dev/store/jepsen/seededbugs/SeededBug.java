@@ -240,7 +240,7 @@ enum SeededBug {
             WorkloadKind.CONFIG,
             FaultGroup.NONE,
             server(
-                    "configuration/subscription/ConfigSubscriberState",
+                    "configuration/delivery/ConfigSubscriberState",
                     "if (!lagged) {\n                waiting",
                     "if (!lagged && revision % 50 != 7) {\n                waiting"));
 

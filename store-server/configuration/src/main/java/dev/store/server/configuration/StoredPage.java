@@ -6,7 +6,7 @@ import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigListResponse;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a page of entries from the keyspace. It serves lists at a past revision, with content or with deleted entries. */

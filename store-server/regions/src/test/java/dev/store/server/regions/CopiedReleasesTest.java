@@ -148,22 +148,27 @@ class CopiedReleasesTest extends TwoRegions {
     }
 
     @Test
-void anOrdinaryPublicationPassesARunningTrialUnlessItUsesItsValues() {
-copy.apps().forEach(app -> app.report(false));
-long id = home.release(us.config(), Map.of("pay/a", "tax: 2", "local/x", "fine: 1\nrisky: 1"), stages(1));
-home.await(us.config(), id, release -> release.getRegionsList().stream().anyMatch(region -> region.getStatus().contains("is not healthy")));
+    void anOrdinaryPublicationPassesARunningTrialUnlessItUsesItsValues() {
+        copy.apps().forEach(app -> app.report(false));
+        long id = home.release(us.config(), Map.of("pay/a", "tax: 2", "local/x", "fine: 1\nrisky: 1"), stages(1));
+        home.await(
+                us.config(),
+                id,
+                release -> release.getRegionsList().stream()
+                        .anyMatch(region -> region.getStatus().contains("is not healthy")));
 
-us.publish("pay/password", "p: 2");
-TestCluster.await("the publication", () -> eu.entries().containsKey("pay/password"));
-assertThat(eu.entries()).containsEntry("pay/a", "fee: 1");
+        us.publish("pay/password", "p: 2");
+        TestCluster.await("the publication", () -> eu.entries().containsKey("pay/password"));
+        assertThat(eu.entries()).containsEntry("pay/a", "fee: 1");
 
-us.publish("pay/password", "p: ${pay/a:tax}");
-copy.apps().forEach(app -> app.report(true));
-TestCluster.await("the user of the release", () -> eu.entry("pay/password").getVersion() == 2);
-assertThat(eu.entries()).containsEntry("pay/a", "tax: 2");
-}
+        us.publish("pay/password", "p: ${pay/a:tax}");
+        copy.apps().forEach(app -> app.report(true));
+        TestCluster.await(
+                "the user of the release", () -> eu.entry("pay/password").getVersion() == 2);
+        assertThat(eu.entries()).containsEntry("pay/a", "tax: 2");
+    }
 
-@Test
+    @Test
     void aRollbackAtHomeEndsTheTrialInTheCopy() {
         copy.apps().forEach(app -> app.report(false));
         long id = home.release(us.config(), Map.of("pay/a", "fee: 2", "local/x", "fine: 1\nrisky: 1"), stages(1));

@@ -19,7 +19,7 @@ import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;
 import dev.store.server.configuration.content.secret.OfflineSecrets;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.configuration.release.StoredRules;
 import dev.store.server.keys.imports.ImportableZnodes;
 import java.io.BufferedOutputStream;

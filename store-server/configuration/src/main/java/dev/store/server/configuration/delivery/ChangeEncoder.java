@@ -8,7 +8,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigSubscribeResponse;
 import dev.store.api.v1.ConfigUnresolved;
 import dev.store.server.configuration.content.format.JsonCache;
-import dev.store.server.configuration.model.ConfigRequests;
+import dev.store.server.configuration.model.names.ConfigRequests;
 import dev.store.server.kernel.subscription.SharedMessages;
 import java.io.IOException;
 import java.io.OutputStream;

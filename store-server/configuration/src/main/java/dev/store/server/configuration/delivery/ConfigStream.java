@@ -5,7 +5,7 @@ import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.raft.Caller;
-import dev.store.server.configuration.model.ConfigRequests;
+import dev.store.server.configuration.model.names.ConfigRequests;
 import dev.store.server.kernel.stream.RequestStream;
 import dev.store.server.kernel.subscription.Subscriber;
 import io.grpc.stub.ServerCallStreamObserver;

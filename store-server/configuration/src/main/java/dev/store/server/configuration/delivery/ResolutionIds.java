@@ -2,8 +2,8 @@ package dev.store.server.configuration.delivery;
 
 import dev.store.api.Limits;
 import dev.store.server.configuration.content.reference.EntryResolver.Use;
-import dev.store.server.configuration.model.ConfigRequests;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.ConfigRequests;
+import dev.store.server.configuration.model.names.EntryName;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HashMap;

@@ -15,7 +15,7 @@ import dev.store.server.configuration.content.secret.SecretErrors;
 import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;

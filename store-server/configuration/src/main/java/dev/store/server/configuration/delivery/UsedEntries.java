@@ -5,7 +5,7 @@ import dev.store.api.Limits;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.server.configuration.content.reference.EntryResolver.Use;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -4,6 +4,7 @@ import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigInstance;
+import dev.store.server.configuration.model.names.CanaryAddresses;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,8 @@
 package dev.store.server.configuration.model;
 
 import dev.store.api.v1.ConfigGrayRule;
+import dev.store.server.configuration.model.names.CanaryAddresses;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.settings.AddressRange;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -30,6 +32,10 @@ public final class CanaryRule {
         percent = rule.getPercent();
         // The entry name salts the hash, so that different entries get different canary instances.
         salt = namespace + "/" + entry + "/";
+    }
+
+    public static CanaryRule of(EntryName entry, ConfigGrayRule rule) {
+        return new CanaryRule(entry.namespace(), entry.toString(), rule);
     }
 
     /** Whether an instance gets the canary version. */

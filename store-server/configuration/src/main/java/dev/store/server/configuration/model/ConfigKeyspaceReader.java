@@ -17,6 +17,7 @@ import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigReleaseStepRecord;
 import dev.store.raft.v1.ConfigVersionRecord;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.records.ConfigHeads;
 import java.util.Collections;
 import java.util.Comparator;
@@ -187,7 +188,7 @@ public final class ConfigKeyspaceReader {
             if (row.isPresent()) {
                 ConfigGrayRecord gray = parseGray(name, row.get());
                 CanaryRule rule = gray.getRelease() == 0
-                        ? name.canaryRule(gray.getRule())
+                        ? CanaryRule.of(name, gray.getRule())
                         : releaseRules.computeIfAbsent(
                                 new StagedRelease.Id(name.namespace(), gray.getRelease()),
                                 id -> release(id.namespace(), id.number())

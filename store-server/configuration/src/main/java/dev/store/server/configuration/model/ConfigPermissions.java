@@ -27,6 +27,7 @@ import dev.store.api.v1.ConfigSubscription;
 import dev.store.api.v1.ConfigValidateRequest;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.auth.MethodPermission;
 import java.util.List;
 import java.util.function.Function;

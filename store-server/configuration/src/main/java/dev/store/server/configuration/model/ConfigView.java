@@ -12,6 +12,7 @@ import dev.store.raft.v1.ConfigPolicyRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;
 import dev.store.server.configuration.content.schema.AttachedSchema;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.records.ConfigHeads;
 import dev.store.server.kernel.records.RecordChange;
 import dev.store.server.kernel.records.RecordView;
@@ -441,7 +442,7 @@ public final class ConfigView implements RecordView {
                 version,
                 gray,
                 row == null ? 0 : row.modRevision(),
-                gray == null ? null : state.name().canaryRule(gray.getRule()),
+                gray == null ? null : CanaryRule.of(state.name(), gray.getRule()),
                 revision);
     }
 

@@ -3,6 +3,7 @@ package dev.store.server.configuration.model;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.DeletedConfigRecord;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.records.RecordCommand;
 import dev.store.server.kernel.records.VersionFloors;
 import java.util.List;

@@ -4,6 +4,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGray;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.records.ConfigHeads;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

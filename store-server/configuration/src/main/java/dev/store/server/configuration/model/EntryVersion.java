@@ -9,6 +9,7 @@ import dev.store.api.v1.ConfigReview;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.ConfigLabel;
 import dev.store.raft.v1.ConfigVersionRecord;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.records.RecordCreator;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -1,6 +1,7 @@
 package dev.store.server.configuration.model;
 
 import com.google.errorprone.annotations.concurrent.GuardedBy;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.Arrays;
 import java.util.List;
 

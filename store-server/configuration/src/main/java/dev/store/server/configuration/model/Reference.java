@@ -1,5 +1,7 @@
 package dev.store.server.configuration.model;
 
+import dev.store.server.configuration.model.names.EntryName;
+
 /**
  * A reference from an entry to other entries of its namespace.
  *

@@ -3,6 +3,7 @@ package dev.store.server.configuration.model;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import dev.store.server.configuration.content.spring.SpringNames;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -11,6 +11,7 @@ import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.Scope;
+import dev.store.server.configuration.model.names.ConfigRequests;
 import dev.store.server.kernel.records.ConfigHeads;
 import dev.store.server.kernel.records.RecordCommand;
 import java.util.ArrayList;

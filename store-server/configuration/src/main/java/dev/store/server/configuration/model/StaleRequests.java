@@ -10,6 +10,7 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.ChangeRequestRecord;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.records.ConfigHeads;
 import dev.store.server.kernel.records.RecordCommand;
 import java.util.Set;

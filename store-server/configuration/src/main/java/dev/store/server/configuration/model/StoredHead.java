@@ -5,6 +5,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.DeletedConfigRecord;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.records.ConfigHeads;
 import dev.store.server.kernel.records.RecordCommand;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-/** What configuration consists of: names, versions, canary rules, and the entries in the keyspace and in memory. */
+/** What configuration consists of: versions, canary rules, and the entries in the keyspace and in memory. */
 @NullMarked
 package dev.store.server.configuration.model;
 

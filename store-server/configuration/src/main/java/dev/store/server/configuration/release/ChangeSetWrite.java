@@ -11,10 +11,10 @@ import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
 import dev.store.server.configuration.model.LocalRead;
 import dev.store.server.configuration.model.ReferenceIndex;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.configuration.release.ChangeSet.Option;
 import dev.store.server.configuration.release.OptimisticTxnRunner.Plan;
 import dev.store.server.kernel.auth.Authorizer;
@@ -23,6 +23,7 @@ import io.grpc.MethodDescriptor;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,16 +55,15 @@ public final class ChangeSetWrite implements OptimisticTxnRunner.Change<Written>
         if (changes.has(Option.AGREED)) {
             // An abort must not wait behind other tenants' expensive writes.
             return reads.large(LocalRead.at(revision), view -> plan(view, revision, true));
-        } else if (!isBrief()) {
+        } else if (mayRefer()) {
             return compute();
         }
         // A transaction cannot depend on the cluster's version floors, so a new entry needs a linearizable read.
         boolean known = changes.edits().stream().allMatch(edit -> context.view().entry(edit.name()) != null);
-        return reads.brief(
-                        known ? LocalRead.at(revision) : ReadOptions.getDefaultInstance(),
-                        view -> isBrief(view)
-                                ? Optional.of(plan(view, revision, false))
-                                : Optional.<Plan<Written>>empty())
+        ReadOptions read = known ? LocalRead.at(revision) : ReadOptions.getDefaultInstance();
+        Function<KeyspaceView, Optional<Plan<Written>>> local =
+                view -> dependsOnMore(view) ? Optional.empty() : Optional.of(plan(view, revision, false));
+        return (isExpensive() ? reads.compute(caller, read, local) : reads.brief(read, local))
                 .thenCompose(
                         plan -> plan.map(CompletableFuture::completedFuture).orElseGet(this::compute));
     }
@@ -72,39 +72,42 @@ public final class ChangeSetWrite implements OptimisticTxnRunner.Change<Written>
         return context.computeFresh(caller, (view, revision) -> plan(view, revision, true));
     }
 
-    /** Whether this is the usual publication, which has no references and no users, and needs no turn on the work pool. */
-    private boolean isBrief() {
-        return changes.edits().size() <= BRIEF_DRAFTS
-                && changes.step() == null
-                && !changes.has(Option.PLANNED)
-                && changes.edits().stream()
-                        .allMatch(edit -> edit instanceof Edit.Put put && isBrief(put.name(), put.draft()))
-                && !context.view()
+    /** False for the usual publication, which has no secrets, references or users, and so need not wait for current views. */
+    private boolean mayRefer() {
+        return changes.has(Option.PLANNED)
+                || !changes.edits().stream()
+                        .allMatch(edit -> edit instanceof Edit.Put put
+                                && !put.draft().getSecret()
+                                && !ReferenceIndex.mayRefer(put.draft().getContent()))
+                || context.view()
                         .references()
                         .mayHaveUsers(
                                 caller.namespace(),
                                 changes.edits().stream().map(Edit::name).toList());
     }
 
-    private boolean isBrief(EntryName name, ConfigDraft draft) {
+    /** Whether the validation needs a turn on the work pool. */
+    private boolean isExpensive() {
+        return changes.edits().size() > BRIEF_DRAFTS
+                || changes.edits().stream()
+                        .anyMatch(edit -> edit instanceof Edit.Put put && isExpensive(put.name(), put.draft()));
+    }
+
+    private boolean isExpensive(EntryName name, ConfigDraft draft) {
         EntryState state = context.view().entry(name);
         ConfigType type = DraftFormats.wanted(DraftFormats.inherit(draft, state == null ? null : state.current()));
-        return !draft.getSecret()
-                && !context.validator().isExpensive(name, type, draft.getContent())
-                && !ReferenceIndex.mayRefer(draft.getContent());
+        return context.validator().isExpensive(name, type, draft.getContent());
     }
 
     /** Only the keyspace knows whether a deleted entry was secret, and whether an approval depends on references. */
-    private boolean isBrief(KeyspaceView view) {
+    private boolean dependsOnMore(KeyspaceView view) {
         StoredRules rules = new StoredRules(view, caller.namespace());
         ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
         return changes.edits().stream()
-                        .noneMatch(edit -> stored.find(edit.name())
-                                .filter(ConfigRecord::getSecret)
-                                .isPresent())
-                && (rules.all().isEmpty()
-                        || changes.edits().stream()
-                                .allMatch(edit -> rules.includes(edit.name().group())));
+                .anyMatch(edit ->
+                        stored.find(edit.name()).filter(ConfigRecord::getSecret).isPresent()
+                                || (!rules.all().isEmpty()
+                                        && !rules.includes(edit.name().group())));
     }
 
     private Plan<Written> plan(KeyspaceView view, long revision, boolean mayRefer) {

@@ -3,7 +3,7 @@ package dev.store.server.configuration.release;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigReview;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.records.RecordCreator;
 import java.util.List;
 import java.util.Map;

@@ -2,7 +2,7 @@ package dev.store.server.configuration.release;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.discovery.regions.RegionView;
 import java.util.Map;
 

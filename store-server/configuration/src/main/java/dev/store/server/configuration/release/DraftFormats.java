@@ -7,7 +7,7 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.configuration.content.format.ContentParser;
 import dev.store.server.configuration.content.secret.SecretErrors;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

@@ -12,8 +12,8 @@ import dev.store.server.configuration.content.format.LineDiff;
 import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.DeletedEntries;
-import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
+import dev.store.server.configuration.model.names.EntryName;
 
 /** Describes the effects of an evaluated change set, without writing them. The evaluation's view must still be open. */
 record DryRun(Evaluation evaluation) {

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigRetention;
 import dev.store.api.v1.ConfigStartGrayRequest;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

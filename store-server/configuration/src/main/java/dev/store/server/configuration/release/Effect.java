@@ -5,10 +5,10 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigPolicyRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;
-import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
 import dev.store.server.configuration.model.EntryVersion;
 import dev.store.server.configuration.model.StoredHead;
+import dev.store.server.configuration.model.names.EntryName;
 import org.jspecify.annotations.Nullable;
 
 /** What an {@link Edit} does to the stored state, once it has been validated. */

@@ -20,7 +20,7 @@ import dev.store.server.configuration.content.rules.ReleaseStep;
 import dev.store.server.configuration.content.schema.AttachedSchema;
 import dev.store.server.configuration.content.secret.SecretErrors;
 import dev.store.server.configuration.model.ConfigView;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.auth.Authorizer;
 import dev.store.server.kernel.records.RecordCommand;
 import java.util.ArrayList;

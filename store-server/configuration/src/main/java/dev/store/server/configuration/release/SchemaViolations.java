@@ -15,7 +15,7 @@ import dev.store.server.configuration.content.format.SpringCompatibilityCheck;
 import dev.store.server.configuration.content.schema.JsonSchema;
 import dev.store.server.configuration.content.secret.SecretErrors;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -9,7 +9,7 @@ import dev.store.api.format.ConfigTypes;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.HeapScale;
 import dev.store.server.configuration.content.schema.AttachedSchema;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;

@@ -9,7 +9,7 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.v1.Command;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.DeletedEntries;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.grpc.UnaryResponses;
 import dev.store.server.kernel.quota.Namespaces;
 import dev.store.server.kernel.records.RecordAge;

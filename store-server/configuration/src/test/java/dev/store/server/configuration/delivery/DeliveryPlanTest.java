@@ -9,9 +9,10 @@ import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.delivery.DeliveryPlan.Trigger;
 import dev.store.server.configuration.model.CanaryCandidate;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.CanaryRule;
 import dev.store.server.configuration.model.EntryState;
 import dev.store.server.configuration.model.EntryVersion;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -43,7 +44,7 @@ class DeliveryPlanTest {
                         ? null
                         : ConfigGrayRecord.newBuilder().setVersion(gray).build(),
                 gray == 0 ? 0 : 1,
-                gray == 0 ? null : ENTRY.canaryRule(rule),
+                gray == 0 ? null : CanaryRule.of(ENTRY, rule),
                 1);
     }
 

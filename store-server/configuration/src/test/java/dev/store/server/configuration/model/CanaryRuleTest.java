@@ -3,6 +3,7 @@ package dev.store.server.configuration.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.v1.ConfigGrayRule;
+import dev.store.server.configuration.model.names.CanaryAddresses;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;

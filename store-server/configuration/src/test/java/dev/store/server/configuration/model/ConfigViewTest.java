@@ -10,6 +10,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigVersionRecord;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.records.RecordChange;
 import java.util.ArrayList;
 import java.util.List;

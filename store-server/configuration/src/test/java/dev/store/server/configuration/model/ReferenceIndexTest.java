@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

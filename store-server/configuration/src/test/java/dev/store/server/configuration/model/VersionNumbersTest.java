@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.raft.keyspace.ClusterIncarnation;
 import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.configuration.model.names.EntryName;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 

@@ -16,8 +16,8 @@ import dev.store.api.v1.ConfigRelease;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.KnownCopy;
 import dev.store.api.v1.RegionExportResponse;
-import dev.store.server.configuration.model.ConfigRequests;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.ConfigRequests;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.configuration.release.ConfigContext;
 import dev.store.server.discovery.regions.ImportFence;
 import dev.store.server.kernel.quota.Quotas;
@@ -250,8 +250,10 @@ final class ConfigImporter implements CopiedData.Importer {
      */
     private boolean release(
             Set<String> groups, Map<EntryName, ConfigEntry> pending, Map<EntryName, ConfigSchema> pendingSchemas) {
-        if (pending.values().stream().anyMatch(ConfigEntry::hasStages)) { releaseAhead(trials.independent(pending)); }
-Set<EntryName> failed = new HashSet<>();
+        if (pending.values().stream().anyMatch(ConfigEntry::hasStages)) {
+            releaseAhead(trials.independent(pending));
+        }
+        Set<EntryName> failed = new HashSet<>();
         boolean accepted = groups.stream().anyMatch(fence::isAccepted);
         for (CopyTrials.Trial trial : trials.of(pending)) {
             ConfigRelease local = trial.release().value();
@@ -308,18 +310,20 @@ Set<EntryName> failed = new HashSet<>();
     }
 
     /** Lets ordinary publications pass a staged release, unless they refer to its values, or need stages themselves. */
-private void releaseAhead(Map<EntryName, ConfigEntry> independent) {
-try {
-if (!independent.isEmpty() && trials.stages(independent) == null) {
-release.write(independent, Map.of(), null);
-independent.clear();
-}
-} catch (StoreException | CompletionException e) {
-if (GrpcErrors.fromGrpc(e).code() != ErrorCode.PLACEHOLDER_UNRESOLVED) { throw e; }
-}
-}
+    private void releaseAhead(Map<EntryName, ConfigEntry> independent) {
+        try {
+            if (!independent.isEmpty() && trials.stages(independent) == null) {
+                release.write(independent, Map.of(), null);
+                independent.clear();
+            }
+        } catch (StoreException | CompletionException e) {
+            if (GrpcErrors.fromGrpc(e).code() != ErrorCode.PLACEHOLDER_UNRESOLVED) {
+                throw e;
+            }
+        }
+    }
 
-private static String some(Set<EntryName> names) {
+    private static String some(Set<EntryName> names) {
         return Collections.min(names) + (names.size() > 1 ? " and " + (names.size() - 1) + " more" : "");
     }
 

@@ -5,11 +5,11 @@ import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigRelease.State;
 import dev.store.api.v1.ConfigStages;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.EntryState;
 import dev.store.server.configuration.model.EntryVersion;
 import dev.store.server.configuration.model.LocalRead;
 import dev.store.server.configuration.model.StagedRelease;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.configuration.release.ConfigContext;
 import dev.store.server.configuration.release.staged.ReleaseRecords;
 import dev.store.server.discovery.regions.ImportFence;
@@ -144,22 +144,27 @@ record CopyTrials(ConfigContext context, ImportFence fence) {
     }
 
     /**
- * The versions of ordinary publications that need not wait for a staged release. Each directly follows the version that this region
- * has, so it cannot contain a change of a release that has not passed here.
- */
-Map<EntryName, ConfigEntry> independent(Map<EntryName, ConfigEntry> pending) {
-Set<Long> bound = pending.entrySet().stream().filter(next -> next.getValue().hasStages() || !follows(next.getKey(), next.getValue()))
-.map(next -> next.getValue().getOrigin().getRevision()).collect(Collectors.toSet());
-return Maps.filterValues(pending, version -> !bound.contains(version.getOrigin().getRevision()));
-}
+     * The versions of ordinary publications that need not wait for a staged release. Each directly follows the version that this region
+     * has, so it cannot contain a change of a release that has not passed here.
+     */
+    Map<EntryName, ConfigEntry> independent(Map<EntryName, ConfigEntry> pending) {
+        Set<Long> bound = pending.entrySet().stream()
+                .filter(next -> next.getValue().hasStages() || !follows(next.getKey(), next.getValue()))
+                .map(next -> next.getValue().getOrigin().getRevision())
+                .collect(Collectors.toSet());
+        return Maps.filterValues(
+                pending, version -> !bound.contains(version.getOrigin().getRevision()));
+    }
 
-private boolean follows(EntryName name, ConfigEntry version) {
-EntryState state = context.view().entry(name);
-ConfigEntry current = state == null ? null : state.current();
-return (state == null || state.canary() == null) && version.getOrigin().getVersion() == (current == null ? 0 : current.getOrigin().getVersion()) + 1;
-}
+    private boolean follows(EntryName name, ConfigEntry version) {
+        EntryState state = context.view().entry(name);
+        ConfigEntry current = state == null ? null : state.current();
+        return (state == null || state.canary() == null)
+                && version.getOrigin().getVersion()
+                        == (current == null ? 0 : current.getOrigin().getVersion()) + 1;
+    }
 
-private boolean hasEntries(EntryName group) {
+    private boolean hasEntries(EntryName group) {
         EntryName first = context.view().entriesAfter(group, true).ceilingKey(group);
         return first != null && first.wholeGroup().equals(group);
     }

@@ -4,7 +4,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigReview;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.configuration.release.Clearance;
 import dev.store.server.discovery.regions.ImportFence;
 import java.util.List;

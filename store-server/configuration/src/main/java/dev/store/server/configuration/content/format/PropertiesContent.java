@@ -2,7 +2,7 @@ package dev.store.server.configuration.content.format;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigType;
-import dev.store.server.configuration.model.ConfigRequests;
+import dev.store.server.configuration.model.names.ConfigRequests;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.ArrayList;

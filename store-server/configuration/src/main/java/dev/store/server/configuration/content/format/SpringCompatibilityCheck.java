@@ -7,7 +7,7 @@ import dev.store.server.configuration.content.spring.Property;
 import dev.store.server.configuration.content.spring.SpringProperties;
 import dev.store.server.configuration.content.spring.UnreadableFileException;
 import dev.store.server.configuration.content.spring.Yaml11;
-import dev.store.server.configuration.model.ConfigRequests;
+import dev.store.server.configuration.model.names.ConfigRequests;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayDeque;

@@ -3,7 +3,7 @@ package dev.store.server.configuration.content.format;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.server.configuration.content.rules.WrittenScalar;
-import dev.store.server.configuration.model.ConfigRequests;
+import dev.store.server.configuration.model.names.ConfigRequests;
 import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package dev.store.server.configuration.content.reference;
 
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.Comparator;
 
 /**

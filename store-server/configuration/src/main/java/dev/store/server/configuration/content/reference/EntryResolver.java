@@ -4,7 +4,7 @@ import dev.store.raft.access.RequiredPermission;
 import dev.store.server.configuration.content.format.PlaceholderResolver;
 import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.model.ConfigPermissions;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

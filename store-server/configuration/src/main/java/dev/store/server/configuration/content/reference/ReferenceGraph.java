@@ -2,9 +2,9 @@ package dev.store.server.configuration.content.reference;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.Reference;
 import dev.store.server.configuration.model.ReferenceIndex;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;

@@ -1,9 +1,9 @@
 package dev.store.server.configuration.content.reference;
 
-import dev.store.server.configuration.model.EntryName;
 import dev.store.server.configuration.model.Reference;
 import dev.store.server.configuration.model.Reference.Kind;
 import dev.store.server.configuration.model.ReferenceIndex;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;

@@ -6,7 +6,7 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigSchema;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.lang.ref.SoftReference;
 import java.util.List;
 import java.util.Map;

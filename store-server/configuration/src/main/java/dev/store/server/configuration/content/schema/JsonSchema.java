@@ -19,7 +19,7 @@ import dev.store.api.text.RegexText;
 import dev.store.server.configuration.content.format.ContentParser;
 import dev.store.server.configuration.content.format.JsonContent;
 import dev.store.server.configuration.content.format.ProfileTree;
-import dev.store.server.configuration.model.ConfigRequests;
+import dev.store.server.configuration.model.names.ConfigRequests;
 import dev.store.server.kernel.json.LenientJson;
 import java.lang.ref.SoftReference;
 import java.util.ArrayDeque;

@@ -11,7 +11,7 @@ import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.KeyringRecord;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.grpc.UnaryResponses;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.peer.ClusterSurvey;

@@ -4,7 +4,7 @@ import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.BuiltInRoles;
 import dev.store.raft.access.PermissionSet;
 import dev.store.server.configuration.model.ConfigPermissions;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.List;
 import java.util.stream.Stream;
 

@@ -12,7 +12,7 @@ import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.KeyringRecord;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.records.ConfigHeads;
 import java.io.IOException;
 import java.nio.file.Path;

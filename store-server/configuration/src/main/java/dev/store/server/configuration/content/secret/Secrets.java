@@ -11,7 +11,7 @@ import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.ConfigPermissions;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.auth.Authorizer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,7 +1,7 @@
 package dev.store.server.configuration.release.plan;
 
 import dev.store.api.v1.ConfigPlanItem;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;

@@ -8,7 +8,7 @@ import dev.store.api.v1.ConfigPlanItem.Action;
 import dev.store.api.v1.ConfigPlanResponse;
 import dev.store.server.configuration.content.format.LineDiff;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -12,7 +12,7 @@ import dev.store.api.v1.ConfigPlanItem;
 import dev.store.api.v1.ConfigPlanItem.Action;
 import dev.store.api.v1.ConfigPlanStep;
 import dev.store.api.v1.TxnOp;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.configuration.release.Effect;
 import dev.store.server.configuration.release.Evaluation;
 import java.util.ArrayList;

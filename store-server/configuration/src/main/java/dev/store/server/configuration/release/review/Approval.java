@@ -9,7 +9,7 @@ import dev.store.api.v1.ReviewDecisionResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.v1.CommandResult;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.configuration.release.ChangeSetWrite;
 import dev.store.server.configuration.release.Clearance;
 import dev.store.server.configuration.release.Evaluation;

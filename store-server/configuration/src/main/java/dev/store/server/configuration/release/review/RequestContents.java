@@ -7,7 +7,7 @@ import dev.store.raft.keyspace.Scope;
 import dev.store.raft.v1.ChangeContentRecord;
 import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.function.Predicate;
 
 /** Stores and reads the write of a change request. A write with content of a secret entry is encrypted as a whole. */

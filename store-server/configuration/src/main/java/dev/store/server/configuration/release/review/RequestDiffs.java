@@ -22,7 +22,7 @@ import dev.store.server.configuration.content.format.ContentParser;
 import dev.store.server.configuration.content.format.LineDiff;
 import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.configuration.release.Edit;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -10,7 +10,7 @@ import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.v1.AccessTokenRecord;
 import dev.store.server.configuration.model.ConfigPermissions;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.auth.Authorizer;
 import io.grpc.MethodDescriptor;
 import java.util.Collections;

@@ -9,7 +9,7 @@ import dev.store.api.format.Assignments;
 import dev.store.api.format.SyntaxException;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -9,7 +9,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.configuration.content.schema.JsonSchema;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;

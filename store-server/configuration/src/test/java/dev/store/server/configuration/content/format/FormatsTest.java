@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigType;
 import dev.store.seeds.Cases;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.charset.Charset;

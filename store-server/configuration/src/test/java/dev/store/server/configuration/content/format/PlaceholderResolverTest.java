@@ -8,7 +8,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -13,7 +13,7 @@ import dev.store.api.v1.ConfigType;
 import dev.store.seeds.Cases;
 import dev.store.server.configuration.content.format.ContentParser;
 import dev.store.server.configuration.content.format.PlaceholderResolver;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;

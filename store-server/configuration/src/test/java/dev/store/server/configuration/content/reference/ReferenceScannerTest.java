@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigType;
 import dev.store.server.configuration.content.format.PlaceholderResolver;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Random;

@@ -11,7 +11,7 @@ import dev.store.api.internal.WorkBudget;
 import dev.store.server.configuration.content.format.ContentParser;
 import dev.store.server.configuration.content.format.JsonContent;
 import dev.store.server.configuration.content.schema.JsonSchema.Violation;
-import dev.store.server.configuration.model.EntryName;
+import dev.store.server.configuration.model.names.EntryName;
 import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;

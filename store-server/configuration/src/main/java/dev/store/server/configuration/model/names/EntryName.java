@@ -1,7 +1,6 @@
-package dev.store.server.configuration.model;
+package dev.store.server.configuration.model.names;
 
 import com.google.protobuf.ByteString;
-import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigKey;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
@@ -58,10 +57,5 @@ public record EntryName(String namespace, String group, String name) implements 
     @Override
     public String toString() {
         return name.isEmpty() ? group : group + "/" + name;
-    }
-
-    /** Compiles a canary rule for this entry. */
-    public CanaryRule canaryRule(ConfigGrayRule rule) {
-        return new CanaryRule(namespace, toString(), rule);
     }
 }

@@ -1,4 +1,4 @@
-package dev.store.server.configuration.model;
+package dev.store.server.configuration.model.names;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package dev.store.server.configuration.model;
+package dev.store.server.configuration.model.names;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;

@@ -1,4 +1,4 @@
-package dev.store.server.configuration.model;
+package dev.store.server.configuration.model.names;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
