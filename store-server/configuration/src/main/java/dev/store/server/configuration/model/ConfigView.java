@@ -58,26 +58,10 @@ public final class ConfigView implements RecordView {
         void reloaded(long revision);
     }
 
-    /** The complete state of the view. A reload replaces it as a whole. */
-    private static final class State {
-        final NavigableMap<EntryName, EntryState> entries = new ConcurrentSkipListMap<>();
-        final NavigableMap<EntryName, AttachedSchema> schemas = new ConcurrentSkipListMap<>();
-        final NavigableMap<EntryName, ConfigPolicyRecord> policies = new ConcurrentSkipListMap<>();
-        /** The entries with an active canary release. */
-        final Set<EntryName> canaries = new ConcurrentSkipListSet<>();
-
-        final ActiveReleases releases = new ActiveReleases();
-
-        /** The bytes of cached content. */
-        long heldBytes;
-        /** The part of {@code heldBytes} that is not shared with the previous state. */
-        long newBytes;
-    }
-
-    private final long maxHeldBytes;
+    
     private final Listener listener;
-    private volatile State current = new State();
-    private State loading = new State();
+    private volatile ViewState current;
+private ViewReload reload;
     private long revision;
     private final GroupRevisions groupRevisions = new GroupRevisions();
     private final ReferenceIndex references =
@@ -90,7 +74,7 @@ public final class ConfigView implements RecordView {
 
     ConfigView(Listener listener, long maxHeldBytes) {
         this.listener = listener;
-        this.maxHeldBytes = maxHeldBytes;
+        this.current = new ViewState(new ContentCache(maxHeldBytes)); this.reload = new ViewReload(current);
     }
 
     /** The state of an entry; null unless it is {@linkplain EntryState#isLive live}. */
@@ -155,7 +139,7 @@ public final class ConfigView implements RecordView {
     }
 
     long heldBytes() {
-        return current.heldBytes;
+        return current.contents.heldBytes();
     }
 
     @Override
@@ -192,112 +176,16 @@ public final class ConfigView implements RecordView {
     }
 
     @Override
-    public void loading() {
-        loading = new State();
-    }
+    public void loading() { reload = new ViewReload(current); }
 
-    @Override
-    public void load(String namespace, RecordKind kind, ByteString key, KeyRecord present) {
-        // The head record of an entry comes first, then its versions, and later its canary release.
-        switch (kind) {
-            case CONFIG -> {
-                EntryName name = EntryName.of(namespace, key);
-                ConfigRecord head = ConfigKeyspaceReader.parse(name, present);
-                if (!ConfigHeads.isLive(head)) {
-                    return;
-                }
-                EntryState known = unchanged(name, present);
-                if (known != null) {
-                    loading.heldBytes += bytes(known);
-                }
-                loading.entries.put(
-                        name,
-                        known != null
-                                ? known
-                                : new EntryState(
-                                        name,
-                                        head,
-                                        present.modRevision(),
-                                        null,
-                                        null,
-                                        null,
-                                        0,
-                                        null,
-                                        present.modRevision()));
-            }
-            case CONFIG_GRAY -> {
-                EntryName name = EntryName.of(namespace, key);
-                EntryState before = Objects.requireNonNull(loading.entries.get(name), "entry of a canary release");
-                loading.canaries.add(name);
-                if (!isReused(before)) {
-                    loading.entries.put(name, withCanary(before, present, before.canary(), present.modRevision()));
-                }
-            }
-            case CONFIG_VERSION -> loadVersion(EntryName.of(namespace, key), RecordKey.number(key), present);
-            case CONFIG_SCHEMA -> putSchema(loading, EntryName.of(namespace, key), present);
-            case CONFIG_POLICY -> putPolicy(loading, EntryName.of(namespace, key), present);
-            case CONFIG_RELEASE -> loading.releases.update(namespace, key, present);
-            default -> {
-                // The record belongs to another module.
-            }
-        }
-    }
-
-    /**
-     * Returns the existing state of an entry if it is still current, or null. Every change to an entry rewrites this
-     * record, so comparing its revision is enough. Reusing the state keeps a reload from needing twice the memory.
-     */
-    private @Nullable EntryState unchanged(EntryName name, KeyRecord present) {
-        EntryState before = current.entries.get(name);
-        return before != null
-                        && before.modRevision() == present.modRevision()
-                        && isHeld(before.newest())
-                        && isHeld(before.canary())
-                        && loading.heldBytes + bytes(before) <= maxHeldBytes
-                ? before
-                : null;
-    }
-
-    @SuppressWarnings("ReferenceEquality")
-    private boolean isReused(EntryState state) {
-        // Compare by identity: an equal state that was just read is not complete yet.
-        return state == current.entries.get(state.name());
-    }
-
-    private static boolean isHeld(@Nullable EntryVersion version) {
-        return version == null || version.cached();
-    }
-
-    private void loadVersion(EntryName name, long number, KeyRecord present) {
-        EntryState state = Objects.requireNonNull(loading.entries.get(name), "entry of a version");
-        if (isReused(state)) {
-            return;
-        }
-        boolean newest = state.record().getNewestVersion() == number;
-        boolean gray = state.record().getGrayVersion() == number;
-        if (newest || gray) {
-            EntryVersion version = held(EntryVersion.read(name, number, present), current.entries.get(name));
-            loading.entries.put(
-                    name,
-                    new EntryState(
-                            name,
-                            state.record(),
-                            state.modRevision(),
-                            newest ? version : state.newest(),
-                            gray ? version : state.canary(),
-                            state.canaryRecord(),
-                            state.canaryModRevision(),
-                            state.rule(),
-                            state.revision()));
-        }
-    }
+@Override
+public void load(String namespace, RecordKind kind, ByteString key, KeyRecord present) { reload.load(namespace, kind, key, present); }
 
     @Override
     public synchronized void loaded(long at) {
-        loading.canaries.forEach(
-                name -> loading.entries.computeIfPresent(name, (_, state) -> loading.releases.withRule(state)));
-        current = loading;
-        loading = new State();
+        current = reload.finish();
+// This frees the previous state.
+loading();
         revision = at;
         groupRevisions.changedAll(at);
         references.reloaded(current.entries.values());
@@ -339,12 +227,12 @@ public final class ConfigView implements RecordView {
                 }
                 case CONFIG_SCHEMA -> {
                     AttachedSchema before = current.schemas.get(name);
-                    putSchema(current, name, change.current());
+                    current.putSchema(name, change.current());
                     memory.replaced(before, current.schemas.get(name));
                 }
                 case CONFIG_POLICY -> {
                     int before = current.policies.size();
-                    putPolicy(current, name, change.current());
+                    current.putPolicy(name, change.current());
                     memory.policies(current.policies.size() - before);
                 }
                 default -> {
@@ -356,13 +244,15 @@ public final class ConfigView implements RecordView {
         for (EntryName name : touched) {
             EntryState after =
                     current.releases.withRule(changed(at, name, entries.get(name), grays.get(name), versions));
-            EntryState before = after.isLive() ? current.entries.put(name, after) : current.entries.remove(name);
+            EntryState before = current.entries.get(name);
+EntryState stored = current.contents.replace(before, after);
+if (after.isLive()) { current.entries.put(name, stored); } else { current.entries.remove(name); }
             if (after.canaryRecord() == null) {
                 current.canaries.remove(name);
             } else {
                 current.canaries.add(name);
             }
-            account(before, after);
+            
             references.changed(after);
             // Count the state as stored, which may be without its content.
             memory.replaced(before, current.entries.get(name));
@@ -409,7 +299,7 @@ public final class ConfigView implements RecordView {
                 before == null ? 0 : before.canaryModRevision(),
                 before == null ? null : before.rule(),
                 at);
-        return gray == null ? after : withCanary(after, gray.current(), after.canary(), at);
+        return gray == null ? after : after.withCanary(gray.current(), at);
     }
 
     /** Finds a version of a changed entry, either in the writes of this revision or in the previous state. */
@@ -431,100 +321,4 @@ public final class ConfigView implements RecordView {
         throw new IllegalStateException("version " + number + " of entry " + name + " was never written");
     }
 
-    private static EntryState withCanary(
-            EntryState state, @Nullable KeyRecord row, @Nullable EntryVersion version, long revision) {
-        ConfigGrayRecord gray = row == null ? null : ConfigKeyspaceReader.parseGray(state.name(), row);
-        return new EntryState(
-                state.name(),
-                state.record(),
-                state.modRevision(),
-                state.newest(),
-                version,
-                gray,
-                row == null ? 0 : row.modRevision(),
-                gray == null ? null : CanaryRule.of(state.name(), gray.getRule()),
-                revision);
-    }
-
-    /** Decides whether the content of a changed entry stays cached, and updates the byte count. */
-    private void account(@Nullable EntryState before, EntryState after) {
-        long released = before == null ? 0 : bytes(before);
-        long wanted = bytes(after);
-        if (wanted > released && current.heldBytes - released + wanted > maxHeldBytes) {
-            EntryState slim = new EntryState(
-                    after.name(),
-                    after.record(),
-                    after.modRevision(),
-                    after.newest() == null ? null : after.newest().withoutContent(),
-                    after.canary() == null ? null : after.canary().withoutContent(),
-                    after.canaryRecord(),
-                    after.canaryModRevision(),
-                    after.rule(),
-                    after.revision());
-            current.entries.put(after.name(), slim);
-            wanted = bytes(slim);
-        }
-        current.heldBytes += wanted - released;
-    }
-
-    private static long bytes(EntryState state) {
-        return bytes(state.newest()) + bytes(state.canary());
-    }
-
-    private static long bytes(@Nullable EntryVersion version) {
-        return version == null || !version.cached() ? 0 : version.entry().getSizeBytes();
-    }
-
-    /**
-     * Decides whether content that is being loaded stays cached. The previous state is in memory until the reload
-     * finishes, so unchanged content is shared with it, and both together must stay within the limit.
-     */
-    private EntryVersion held(EntryVersion version, @Nullable EntryState before) {
-        long bytes = version.entry().getSizeBytes();
-        if (loading.heldBytes + bytes > maxHeldBytes) {
-            return version.withoutContent();
-        }
-        EntryVersion known = before == null ? null : same(version, before.newest(), before.canary());
-        if (known == null) {
-            if (current.heldBytes + loading.newBytes + bytes > maxHeldBytes) {
-                return version.withoutContent();
-            }
-            loading.newBytes += bytes;
-        }
-        loading.heldBytes += bytes;
-        return known == null ? version : known;
-    }
-
-    private static @Nullable EntryVersion same(EntryVersion version, @Nullable EntryVersion... known) {
-        for (EntryVersion one : known) {
-            if (version.equals(one)) {
-                return one;
-            }
-        }
-        return null;
-    }
-
-    private static void putSchema(State target, EntryName name, @Nullable KeyRecord row) {
-        if (row == null) {
-            target.schemas.remove(name);
-            return;
-        }
-        try {
-            target.schemas.put(name, new AttachedSchema(name, ConfigSchemaRecord.parseFrom(row.value()), row));
-        } catch (InvalidProtocolBufferException e) {
-            throw ConfigKeyspaceReader.corrupt(name, e);
-        }
-    }
-
-    private static void putPolicy(State target, EntryName name, @Nullable KeyRecord row) {
-        if (row == null) {
-            target.policies.remove(name);
-            return;
-        }
-        try {
-            target.policies.put(name, ConfigPolicyRecord.parseFrom(row.value()));
-        } catch (InvalidProtocolBufferException e) {
-            throw ConfigKeyspaceReader.corrupt(name, e);
-        }
-    }
 }
