@@ -1,5 +1,11 @@
 package dev.store.cli.configuration;
 
+import dev.store.api.v1.ConfigCause;
+import dev.store.api.v1.ConfigSummary;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.Set;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
@@ -131,7 +137,8 @@ final class ConfigReleaseRollback extends ConfigReleaseCommand {
                 .setOverrideReason(review.overrideReason())
                 .addAllAllow(allow.harms)
                 .build();
-        List<ConfigApplyRequest.Builder> steps = new ArrayList<>();
+        Map<String, ConfigSummary> present = target.summaries(Set.copyOf(release.getGroupsList()));
+List<ConfigApplyRequest.Builder> steps = new ArrayList<>();
         long bytes = 0;
         int count = 0;
         for (ConfigReleaseChange change : changes.stream()
@@ -145,7 +152,7 @@ final class ConfigReleaseRollback extends ConfigReleaseCommand {
                 bytes = 0;
                 count = 0;
             }
-            undo(target, change, steps.getLast());
+            undo(target, change, expectedVersion(change, present.get(ConfigText.name(change.getKey()))), steps.getLast());
             bytes += size;
             count++;
         }
@@ -156,7 +163,14 @@ final class ConfigReleaseRollback extends ConfigReleaseCommand {
         return steps.stream().map(ConfigApplyRequest.Builder::build).toList();
     }
 
-    private static void undo(ConfigNamespace target, ConfigReleaseChange change, ConfigApplyRequest.Builder step) {
+    /** The version that the release has left, or the one with which the rollback of a later release has restored it. */
+private static long expectedVersion(ConfigReleaseChange change, @Nullable ConfigSummary present) {
+if (change.getDeletion()) { return 0; }
+boolean restored = present != null && present.getEntry().getCause() == ConfigCause.CONFIG_CAUSE_ROLLBACK && present.getEntry().getFromVersion() == change.getVersion();
+return restored ? Objects.requireNonNull(present).getEntry().getVersion() : change.getVersion();
+}
+
+private static void undo(ConfigNamespace target, ConfigReleaseChange change, long expected, ConfigApplyRequest.Builder step) {
         ConfigKey key = change.getKey();
         if (change.hasSchema()) {
             ConfigSchema present = target.schemas(key.getGroup()).stream()
@@ -174,12 +188,12 @@ final class ConfigReleaseRollback extends ConfigReleaseCommand {
                     .setSchema(change.getPreviousSchema())
                     .setExpectedRevision(present.getRevision());
         } else if (change.getPreviousVersion() == 0) {
-            step.addDeletionsBuilder().setKey(key).setExpectedVersion(change.getVersion());
+            step.addDeletionsBuilder().setKey(key).setExpectedVersion(expected);
         } else {
             step.addRestorationsBuilder()
                     .setKey(key)
                     .setVersion(change.getPreviousVersion())
-                    .setExpectedVersion(change.getDeletion() ? 0 : change.getVersion());
+                    .setExpectedVersion(expected);
         }
     }
 }

@@ -281,6 +281,18 @@ class AnyProgramIT {
     }
 
     @Test
+void aCommandThatKeepsItsValuesReportsThatItNeedsARestart() {
+start("exec", "--entry,app/main,--,sh,program");
+awaitStatus("app/main", 1, "");
+
+startCanary("app/main", settings("other"));
+awaitStatus("app/main", 1, Receipts.NEEDS_RESTART);
+
+config.abortGray("app/main").join();
+awaitStatus("app/main", 1, "");
+}
+
+@Test
     void aCommandRestartsAndReturnsToItsOldValuesIfItFails() throws InterruptedException {
         Process exec = start("exec", "--entry,app/main,--restart,--min-uptime,2s,--,sh,program");
         awaitStatus("app/main", 1, "");
