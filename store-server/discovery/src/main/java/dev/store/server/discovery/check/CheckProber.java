@@ -153,15 +153,12 @@ public final class CheckProber {
             if (redirect == null || !target.request().getFollowRedirects()) {
                 return CompletableFuture.completedFuture(found);
             }
-            HttpTarget next = target.follow(redirect, check.tls().getServerName());
-            if (next != null && requests < REQUESTS_MAX) {
-                return http(check, host, next, requests + 1);
-            }
-            return CompletableFuture.completedFuture(Result.critical(
-                    next == null
-                            ? "redirect to " + InstanceRequests.quote(redirect.location())
-                                    + " not followed: a check connects only to the address of its instance"
-                            : "stopped after " + REQUESTS_MAX + " redirects"));
+            try {
+HttpTarget next = target.follow(redirect, List.of(check.tls().getServerName(), NetUtil.toAddressString(host)));
+return requests < REQUESTS_MAX ? http(check, host, next, requests + 1) : CompletableFuture.completedFuture(Result.critical("stopped after " + REQUESTS_MAX + " redirects"));
+} catch (HttpTarget.Refused e) {
+return CompletableFuture.completedFuture(Result.critical("redirect to " + InstanceRequests.quote(redirect.location()) + " not followed: " + e.getMessage()));
+}
         });
     }
 

@@ -1,7 +1,9 @@
 package dev.store.server.discovery.check;
 
+import dev.store.server.discovery.request.InstanceRequests;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.HttpCheck;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -26,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 /** One HTTP request of a check. The status decides the result, and the beginning of the body is its output. */
 final class HttpProbe {
     private static final int BODY_BYTES = 1_024;
-    private static final int TOO_MANY_REQUESTS = 429;
+    private static final int HEAD_BYTES = 1 << 20;
+private static final int TOO_MANY_REQUESTS = 429;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
     private final String host;
@@ -91,7 +94,9 @@ final class HttpProbe {
     }
 
     void install(ChannelPipeline pipeline) {
-        pipeline.addLast(new HttpClientCodec());
+        // Accept what Go's client does, as in Consul. Netty's stricter defaults protect proxies, which pass a message on.
+HttpDecoderConfig lenient = new HttpDecoderConfig().setStrictLineParsing(false).setUseRfc9112TransferEncoding(false).setAllowDuplicateContentLengths(true).setValidateHeaders(false).setMaxInitialLineLength(HEAD_BYTES).setMaxHeaderSize(HEAD_BYTES);
+pipeline.addLast(new HttpClientCodec(lenient, false, false));
         pipeline.addLast(new Handler());
     }
 
@@ -108,7 +113,7 @@ final class HttpProbe {
         protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
             if (message instanceof HttpResponse head) {
                 if (!head.decoderResult().isSuccess()) {
-                    result.complete(CheckProber.Result.critical("the response is not valid HTTP"));
+                    result.complete(CheckProber.Result.critical("the response is not valid HTTP: " + InstanceRequests.quote(String.valueOf(head.decoderResult().cause().getMessage()))));
                 }
                 // Skip informational responses such as 100 and 103.
                 response = head.status().code() / 100 == 1 ? null : head;
