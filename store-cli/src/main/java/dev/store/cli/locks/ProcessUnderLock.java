@@ -6,6 +6,7 @@ import dev.store.cli.command.Context;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.process.OrphanKiller;
 import dev.store.cli.process.ProcessTree;
+import dev.store.cli.process.Signals;
 import dev.store.cli.process.UserEnvironment;
 import java.io.IOException;
 import java.time.Duration;
@@ -74,9 +75,11 @@ final class ProcessUnderLock {
             if (stopRequested) {
                 return ExitCode.FAILED;
             }
-            ProcessTree job = new ProcessTree(builder);
-            try (OrphanKiller killer = new OrphanKiller(job)) {
-                return supervise(job);
+            try (Signals signals = new Signals()) {
+                ProcessTree job = signals.start(builder);
+                try (OrphanKiller killer = new OrphanKiller(job)) {
+                    return supervise(job);
+                }
             }
         } finally {
             if (!lost.isDone()) {

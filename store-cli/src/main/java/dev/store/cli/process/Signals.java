@@ -7,7 +7,12 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.InvocationTargetException;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Handles signals of this process until it is closed, and sends signals to others. Java's only API for handlers is
@@ -32,6 +37,39 @@ public final class Signals implements AutoCloseable {
             // The signal keeps its default effect, as all signals do under -Xrs.
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this Java runtime lacks the module jdk.unsupported", e);
+        }
+    }
+
+    /** Passes on the signals that programs use for themselves, such as for log rotation. The supplier returns null if no process runs. */
+    public void forwardTo(Supplier<@Nullable ProcessHandle> process) {
+        for (String name : List.of("HUP", "USR1", "USR2", "ALRM", "WINCH")) {
+            handle(name, () -> forward(name, process.get()));
+        }
+    }
+
+    /** Starts a command that gets those signals. One that arrives during the start waits for it. */
+    public ProcessTree start(ProcessBuilder builder) throws IOException {
+        CompletableFuture<Optional<ProcessHandle>> started = new CompletableFuture<>();
+        forwardTo(() -> started.join().orElse(null));
+        try {
+            ProcessTree tree = new ProcessTree(builder);
+            started.complete(Optional.of(tree.root().toHandle()));
+            return tree;
+        } finally {
+            started.complete(Optional.empty());
+        }
+    }
+
+    /** Like {@link #send}, but a failure only loses the signal, like one that arrives when no process runs. */
+    public static void forward(String name, @Nullable ProcessHandle process) {
+        try {
+            if (process != null) {
+                send(name, process);
+            }
+        } catch (IOException e) {
+            // The shell could not be started.
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 

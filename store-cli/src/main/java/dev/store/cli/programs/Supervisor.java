@@ -5,7 +5,6 @@ import dev.store.cli.error.ExitCode;
 import dev.store.cli.process.Signals;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -152,9 +151,10 @@ final class Supervisor {
 
     /** Passes signals on. SIGTERM also ends this process, after the command. */
     void forward(Signals signals) {
-        for (String name : List.of("HUP", "USR1", "USR2", "ALRM", "WINCH")) {
-            signals.handle(name, () -> forward(name));
-        }
+        signals.forwardTo(() -> {
+            Child current = current();
+            return current == null ? null : current.process().toHandle();
+        });
         signals.handle("TERM", () -> end(143));
         signals.handle("INT", this::interrupt);
     }
@@ -166,15 +166,7 @@ final class Supervisor {
             end(130);
         } else if (!Signals.receivesCtrlC(child.process().toHandle())) {
             // Many programs take a second Ctrl-C as an order to exit without cleaning up.
-            forward("INT");
-        }
-    }
-
-    private void forward(String name) {
-        try {
-            signal(name);
-        } catch (IOException | InterruptedException e) {
-            // The signal is lost, like one that arrives between two children.
+            Signals.forward("INT", child.process().toHandle());
         }
     }
 

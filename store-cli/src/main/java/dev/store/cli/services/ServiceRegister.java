@@ -16,6 +16,7 @@ import dev.store.cli.locks.HoldingCommand;
 import dev.store.cli.print.Json;
 import dev.store.cli.print.Text;
 import dev.store.cli.process.ProcessTree;
+import dev.store.cli.process.Signals;
 import dev.store.cli.process.UserEnvironment;
 import java.io.IOException;
 import java.time.Duration;
@@ -195,12 +196,18 @@ final class ServiceRegister extends StreamCommand {
     }
 
     private int runCommand(RetriedRegistration registered, long graceMillis) throws IOException {
+        try (Signals signals = new Signals()) {
+            return runCommand(registered, graceMillis, signals);
+        }
+    }
+
+    private int runCommand(RetriedRegistration registered, long graceMillis, Signals signals) throws IOException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         UserEnvironment.restore(builder.environment());
         builder.environment().put(DefaultInstanceId.VARIABLE, DefaultInstanceId.ofInstance(service, node, id));
         ProcessTree process;
         try {
-            process = new ProcessTree(builder);
+            process = signals.start(builder);
         } catch (IOException e) {
             registered.deregister();
             throw e;

@@ -35,6 +35,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests {@code store render} and {@code store exec} as processes, with shell scripts as the programs. */
 @Timeout(300)
@@ -280,19 +282,40 @@ class AnyProgramIT {
         assertThat(result).isEqualTo(new StoreCommand.Result(17, "$(echo é) \"x\"\nlater\n/mine\nf\nC\n"));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"lock,nightly", "service,register,web,127.0.0.1:80,--ttl,30s"})
+    void everyWrapperPassesOnTheSignalsOfItsCommand(String wrapper) throws IOException {
+        Files.writeString(directory.resolve("listener"), """
+        for signal in HUP USR1 USR2 ALRM; do trap "echo $signal >>log" $signal; done
+        echo ready >log
+        while [ -e listener ]; do sleep 0.1; done
+        """);
+        Process process = launch(wrapper + ",--,sh,listener");
+        StringBuilder log = new StringBuilder("ready\n");
+        awaitFile("log", log.toString());
+
+        for (String signal : List.of("HUP", "USR1", "USR2", "ALRM")) {
+            ChildProcesses.signal(process.pid(), signal);
+            awaitFile("log", log.append(signal).append('\n').toString());
+        }
+
+        assertThat(process.isAlive()).isTrue();
+        process.destroy();
+    }
+
     @Test
-void aCommandThatKeepsItsValuesReportsThatItNeedsARestart() {
-start("exec", "--entry,app/main,--,sh,program");
-awaitStatus("app/main", 1, "");
+    void aCommandThatKeepsItsValuesReportsThatItNeedsARestart() {
+        start("exec", "--entry,app/main,--,sh,program");
+        awaitStatus("app/main", 1, "");
 
-startCanary("app/main", settings("other"));
-awaitStatus("app/main", 1, Receipts.NEEDS_RESTART);
+        startCanary("app/main", settings("other"));
+        awaitStatus("app/main", 1, Receipts.NEEDS_RESTART);
 
-config.abortGray("app/main").join();
-awaitStatus("app/main", 1, "");
-}
+        config.abortGray("app/main").join();
+        awaitStatus("app/main", 1, "");
+    }
 
-@Test
+    @Test
     void aCommandRestartsAndReturnsToItsOldValuesIfItFails() throws InterruptedException {
         Process exec = start("exec", "--entry,app/main,--restart,--min-uptime,2s,--,sh,program");
         awaitStatus("app/main", 1, "");
