@@ -12,6 +12,7 @@ import dev.store.api.v1.ConfigReleaseInstance;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -51,7 +52,11 @@ class HealthGateTest {
                         .setRunningVersion(version)
                         .setHealth(CONFIG_HEALTH_HEALTHY)
                         .setStreamId(seconds + 1));
-        return rows.get(id);
+        return row(id);
+    }
+
+    private ConfigReceipt.Builder row(String id) {
+        return Objects.requireNonNull(rows.get(id));
     }
 
     /** Observes once a second, and returns the first verdict other than WAIT, if there is one. */
@@ -72,16 +77,16 @@ class HealthGateTest {
 
     @Test
     void theSoakTimeStartsWhenTheInstanceRunsTheVersion() {
-        rows.get(CANARY).setRunningVersion(1);
+        row(CANARY).setRunningVersion(1);
         assertThat(during(100)).isEqualTo(Outcome.WAIT);
-        rows.get(CANARY).setRunningVersion(2);
+        row(CANARY).setRunningVersion(2);
         assertThat(during(60)).isEqualTo(Outcome.WAIT);
         assertThat(during(1)).isEqualTo(Outcome.PASS);
     }
 
     @Test
     void anInstanceThatIsCriticalFromTheStartNeverPasses() {
-        rows.get(CANARY).setHealth(CONFIG_HEALTH_CRITICAL);
+        row(CANARY).setHealth(CONFIG_HEALTH_CRITICAL);
         assertThat(during(200)).isEqualTo(Outcome.WAIT);
         assertThat(reason).isEqualTo(CANARY + " is not healthy");
     }
@@ -89,16 +94,16 @@ class HealthGateTest {
     @Test
     void aShortFailureFailsTheGateEvenAtTheEndOfTheSoakTime() {
         during(58);
-        rows.get(CANARY).setHealth(CONFIG_HEALTH_CRITICAL);
+        row(CANARY).setHealth(CONFIG_HEALTH_CRITICAL);
         during(1);
-        rows.get(CANARY).setHealth(CONFIG_HEALTH_HEALTHY);
+        row(CANARY).setHealth(CONFIG_HEALTH_HEALTHY);
         assertThat(during(10)).isEqualTo(Outcome.FAIL);
     }
 
     @Test
     void leavingTheRegistryIsAFailure() {
         during(1);
-        rows.get(CANARY).clearHealth();
+        row(CANARY).clearHealth();
         assertThat(during(11)).isEqualTo(Outcome.FAIL);
         assertThat(reason).endsWith("left the registry");
     }
@@ -106,7 +111,7 @@ class HealthGateTest {
     @Test
     void troubleThatReachesTheOthersALittleLaterHoldsTheGateUntilAllRecover() {
         during(1);
-        rows.get(CANARY).setHealth(CONFIG_HEALTH_CRITICAL);
+        row(CANARY).setHealth(CONFIG_HEALTH_CRITICAL);
         during(8);
         rows.values().forEach(row -> row.setHealth(CONFIG_HEALTH_CRITICAL));
         assertThat(during(300)).isEqualTo(Outcome.WAIT);
@@ -130,7 +135,7 @@ class HealthGateTest {
         start("web/h/1", 1);
         start("pay/h/4", 1).setHealth(CONFIG_HEALTH_CRITICAL);
         during(1);
-        Stream.of(CANARY, "pay/h/2", "web/h/1").forEach(id -> rows.get(id).setHealth(CONFIG_HEALTH_CRITICAL));
+        Stream.of(CANARY, "pay/h/2", "web/h/1").forEach(id -> row(id).setHealth(CONFIG_HEALTH_CRITICAL));
         assertThat(during(11)).isEqualTo(Outcome.FAIL);
     }
 
@@ -175,13 +180,13 @@ class HealthGateTest {
     @Test
     void anInstanceThatHasAskedForARestartMayDisappear() {
         during(1);
-        rows.get(CANARY).setRunningVersion(1).setFailure(Receipts.NEEDS_RESTART);
+        row(CANARY).setRunningVersion(1).setFailure(Receipts.NEEDS_RESTART);
         during(1);
         rows.remove(CANARY);
         assertThat(during(100)).isEqualTo(Outcome.WAIT);
         start(CANARY, 2).setHealth(CONFIG_HEALTH_CRITICAL);
         during(20);
-        rows.get(CANARY).setHealth(CONFIG_HEALTH_HEALTHY);
+        row(CANARY).setHealth(CONFIG_HEALTH_HEALTHY);
         assertThat(during(62)).isEqualTo(Outcome.PASS);
     }
 
@@ -203,7 +208,7 @@ class HealthGateTest {
         start("pay/h/4", 2).clearHealth();
         during(5);
         rows.remove("job/h/9");
-        rows.get("pay/h/4").setHealth(CONFIG_HEALTH_CRITICAL);
+        row("pay/h/4").setHealth(CONFIG_HEALTH_CRITICAL);
         assertThat(during(57)).isEqualTo(Outcome.PASS);
     }
 
