@@ -1647,7 +1647,7 @@ func (x *ServicePolicy) GetStandbyFor() []string {
 	return nil
 }
 
-// The leader's decision to send the callers of a service elsewhere.
+// Where the callers of a service are sent instead of its local instances.
 type ServiceFailover struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// One of ServicePolicy.failover.

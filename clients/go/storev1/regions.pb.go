@@ -1745,6 +1745,8 @@ type KnownCopy struct {
 	Version uint64 `protobuf:"fixed64,3,opt,name=version,proto3" json:"version,omitempty"`
 	// When the source published that version. It tells apart the versions that a source on an old disk gives the same revision.
 	PublishedAtMs int64 `protobuf:"varint,4,opt,name=published_at_ms,json=publishedAtMs,proto3" json:"published_at_ms,omitempty"`
+	// The source's number of that version; 0 if unknown. A source that has not reached it, or has used it otherwise, has lost the version.
+	Number        int64 `protobuf:"varint,5,opt,name=number,proto3" json:"number,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1803,6 +1805,13 @@ func (x *KnownCopy) GetVersion() uint64 {
 func (x *KnownCopy) GetPublishedAtMs() int64 {
 	if x != nil {
 		return x.PublishedAtMs
+	}
+	return 0
+}
+
+func (x *KnownCopy) GetNumber() int64 {
+	if x != nil {
+		return x.Number
 	}
 	return 0
 }
@@ -2147,12 +2156,13 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"copyRegion\x1aZ\n" +
 	"\rReleasesEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\x03R\x03key\x123\n" +
-	"\x05value\x18\x02 \x01(\v2\x1d.store.v1.ConfigRegionReleaseR\x05value:\x028\x01\"y\n" +
+	"\x05value\x18\x02 \x01(\v2\x1d.store.v1.ConfigRegionReleaseR\x05value:\x028\x01\"\x91\x01\n" +
 	"\tKnownCopy\x12\x12\n" +
 	"\x04name\x18\x01 \x01(\tR\x04name\x12\x16\n" +
 	"\x06schema\x18\x02 \x01(\bR\x06schema\x12\x18\n" +
 	"\aversion\x18\x03 \x01(\x06R\aversion\x12&\n" +
-	"\x0fpublished_at_ms\x18\x04 \x01(\x03R\rpublishedAtMs\"\xec\x02\n" +
+	"\x0fpublished_at_ms\x18\x04 \x01(\x03R\rpublishedAtMs\x12\x16\n" +
+	"\x06number\x18\x05 \x01(\x03R\x06number\"\xec\x02\n" +
 	"\x14RegionExportResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12\x12\n" +
 	"\x04more\x18\x02 \x01(\bR\x04more\x12\x1c\n" +

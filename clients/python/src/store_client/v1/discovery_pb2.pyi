@@ -893,7 +893,7 @@ Global___ServicePolicy: _TypeAlias = ServicePolicy  # noqa: Y015
 
 @_typing.final
 class ServiceFailover(_message.Message):
-    """The leader's decision to send the callers of a service elsewhere."""
+    """Where the callers of a service are sent instead of its local instances."""
 
     DESCRIPTOR: _descriptor.Descriptor
 

@@ -869,6 +869,7 @@ class KnownCopy(_message.Message):
     SCHEMA_FIELD_NUMBER: _builtins.int
     VERSION_FIELD_NUMBER: _builtins.int
     PUBLISHED_AT_MS_FIELD_NUMBER: _builtins.int
+    NUMBER_FIELD_NUMBER: _builtins.int
     name: _builtins.str
     """SERVICE, GROUP/NAME, or GROUP/ for the schema of a group."""
     schema: _builtins.bool
@@ -876,6 +877,8 @@ class KnownCopy(_message.Message):
     """The source's revision of an entry's version, or a checksum of a service or a schema; 0 if unknown."""
     published_at_ms: _builtins.int
     """When the source published that version. It tells apart the versions that a source on an old disk gives the same revision."""
+    number: _builtins.int
+    """The source's number of that version; 0 if unknown. A source that has not reached it, or has used it otherwise, has lost the version."""
     def __init__(
         self,
         *,
@@ -883,10 +886,11 @@ class KnownCopy(_message.Message):
         schema: _builtins.bool = ...,
         version: _builtins.int = ...,
         published_at_ms: _builtins.int = ...,
+        number: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "published_at_ms", b"published_at_ms", "schema", b"schema", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["name", b"name", "number", b"number", "published_at_ms", b"published_at_ms", "schema", b"schema", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

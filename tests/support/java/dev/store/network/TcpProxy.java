@@ -20,6 +20,7 @@ public final class TcpProxy implements AutoCloseable {
     private final AtomicInteger toSilence = new AtomicInteger();
     private volatile int targetPort;
     private volatile boolean refuses;
+    private volatile long replyBytes = Long.MAX_VALUE;
     private volatile boolean refuseLinks;
     private boolean hangs;
 
@@ -116,6 +117,11 @@ public final class TcpProxy implements AutoCloseable {
         notifyAll();
     }
 
+    /** Closes each connection once the target has sent this many bytes on it. */
+    public void cutAfter(long bytes) {
+        replyBytes = bytes;
+    }
+
     /** Closes the current connections. New connections work. */
     public void drop() {
         for (Connection connection : connections) {
@@ -175,13 +181,15 @@ public final class TcpProxy implements AutoCloseable {
             to.setTcpNoDelay(true);
             byte[] buffer = new byte[16 * 1024];
             boolean first = requests;
+            long total = 0;
             for (int count; (count = from.getInputStream().read(buffer)) >= 0; first = false) {
                 awaitRelease();
                 if (first && buffer[0] == 's') {
                     connection.link = true;
                     linksOpened.incrementAndGet();
                 }
-                if (connection.link && refuseLinks) {
+                total += count;
+                if ((connection.link && refuseLinks) || (!requests && total > replyBytes)) {
                     return;
                 }
                 if (!(requests ? connection.dropRequests : connection.dropReplies)) {

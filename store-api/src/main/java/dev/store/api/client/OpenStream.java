@@ -41,9 +41,14 @@ final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Str
     private Runnable unregister = () -> {};
 
     OpenStream(Endpoint endpoint, MethodDescriptor<Q, R> method, Calls.StreamListener<R> listener) {
+        this(endpoint, method, listener, CallOptions.DEFAULT);
+    }
+
+    OpenStream(
+            Endpoint endpoint, MethodDescriptor<Q, R> method, Calls.StreamListener<R> listener, CallOptions options) {
         this.endpoint = endpoint;
         this.channel = endpoint.channel();
-        this.call = channel.newCall(method, CallOptions.DEFAULT);
+        this.call = channel.newCall(method, options);
         this.listener = listener;
         this.movable = method.getType() != MethodDescriptor.MethodType.UNARY;
     }

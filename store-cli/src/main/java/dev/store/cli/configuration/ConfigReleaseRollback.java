@@ -1,22 +1,18 @@
 package dev.store.cli.configuration;
 
-import dev.store.api.v1.ConfigCause;
-import dev.store.api.v1.ConfigSummary;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import java.util.Set;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.plan.PlanSteps;
 import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigApplyResponse;
+import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigRelease;
 import dev.store.api.v1.ConfigReleaseChange;
 import dev.store.api.v1.ConfigSchema;
+import dev.store.api.v1.ConfigSummary;
 import dev.store.api.v1.ReviewChange;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.OperationIds;
@@ -28,7 +24,11 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -138,7 +138,7 @@ final class ConfigReleaseRollback extends ConfigReleaseCommand {
                 .addAllAllow(allow.harms)
                 .build();
         Map<String, ConfigSummary> present = target.summaries(Set.copyOf(release.getGroupsList()));
-List<ConfigApplyRequest.Builder> steps = new ArrayList<>();
+        List<ConfigApplyRequest.Builder> steps = new ArrayList<>();
         long bytes = 0;
         int count = 0;
         for (ConfigReleaseChange change : changes.stream()
@@ -152,7 +152,11 @@ List<ConfigApplyRequest.Builder> steps = new ArrayList<>();
                 bytes = 0;
                 count = 0;
             }
-            undo(target, change, expectedVersion(change, present.get(ConfigText.name(change.getKey()))), steps.getLast());
+            undo(
+                    target,
+                    change,
+                    expectedVersion(change, present.get(ConfigText.name(change.getKey()))),
+                    steps.getLast());
             bytes += size;
             count++;
         }
@@ -164,13 +168,18 @@ List<ConfigApplyRequest.Builder> steps = new ArrayList<>();
     }
 
     /** The version that the release has left, or the one with which the rollback of a later release has restored it. */
-private static long expectedVersion(ConfigReleaseChange change, @Nullable ConfigSummary present) {
-if (change.getDeletion()) { return 0; }
-boolean restored = present != null && present.getEntry().getCause() == ConfigCause.CONFIG_CAUSE_ROLLBACK && present.getEntry().getFromVersion() == change.getVersion();
-return restored ? Objects.requireNonNull(present).getEntry().getVersion() : change.getVersion();
-}
+    private static long expectedVersion(ConfigReleaseChange change, @Nullable ConfigSummary present) {
+        if (change.getDeletion()) {
+            return 0;
+        }
+        boolean restored = present != null
+                && present.getEntry().getCause() == ConfigCause.CONFIG_CAUSE_ROLLBACK
+                && present.getEntry().getFromVersion() == change.getVersion();
+        return restored ? Objects.requireNonNull(present).getEntry().getVersion() : change.getVersion();
+    }
 
-private static void undo(ConfigNamespace target, ConfigReleaseChange change, long expected, ConfigApplyRequest.Builder step) {
+    private static void undo(
+            ConfigNamespace target, ConfigReleaseChange change, long expected, ConfigApplyRequest.Builder step) {
         ConfigKey key = change.getKey();
         if (change.hasSchema()) {
             ConfigSchema present = target.schemas(key.getGroup()).stream()

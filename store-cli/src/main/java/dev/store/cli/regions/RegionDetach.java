@@ -111,8 +111,6 @@ final class RegionDetach extends LinkCommand {
         }
         return "the copy has all changes until " + Text.time(System.currentTimeMillis() - copy.getAgeMs())
                 + ", and gets no later ones"
-                + (copy.getState() == CopyStatus.State.STATE_FRESH
-                        ? "; " + region + " still responds, and can change its own group"
-                        : "");
+                + "; if " + region + " is running, it can still change its own group";
     }
 }

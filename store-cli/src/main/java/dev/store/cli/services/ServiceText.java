@@ -34,7 +34,10 @@ final class ServiceText {
 
     /** Formats the address with the main port, followed by the named ports. */
     static String address(Instance instance) {
-        StringBuilder text = new StringBuilder(instance.getAddress());
+        StringBuilder text = new StringBuilder(
+                instance.getPortsCount() > 0 && instance.getAddress().contains(":")
+                        ? "[" + instance.getAddress() + "]"
+                        : instance.getAddress());
         for (int i = 0; i < instance.getPortsCount(); i++) {
             Port port = instance.getPorts(i);
             text.append(i == 0 ? ":" : " " + port.getName() + ":").append(port.getNumber());

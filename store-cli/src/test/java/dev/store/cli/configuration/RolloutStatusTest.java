@@ -1,10 +1,10 @@
 package dev.store.cli.configuration;
 
-import dev.store.api.v1.ConfigHealth;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.v1.ConfigGrayResponse;
 import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigHealth;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.api.v1.ConfigReceiptsResponse;
@@ -80,21 +80,33 @@ class RolloutStatusTest {
     }
 
     @Test
-void aCanaryWhoseInstanceTurnsCriticalIsNotPromoted() throws IOException {
-AtomicInteger queries = new AtomicInteger();
-try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(ConfigGrpc.getReceiptsMethod(),
-request -> ConfigReceiptsResponse.newBuilder().setGrayVersion(2).addReceipts(ConfigReceipt.newBuilder()
-.setInstance(ConfigInstance.newBuilder().setId("pay/host/1")).setMeantVersion(2).setRunningVersion(2)
-.setHealth(queries.incrementAndGet() == 1 ? ConfigHealth.CONFIG_HEALTH_HEALTHY : ConfigHealth.CONFIG_HEALTH_CRITICAL)).build()),
-ScriptedMember.unary(ConfigGrpc.getAbortGrayMethod(), request -> ConfigGrayResponse.getDefaultInstance()))) {
-CommandRun run = CommandRun.against(member.endpoint()).run("config", "gray", "promote", "pay/app.yaml", "--wait=1m", "--timeout=30s");
+    void aCanaryWhoseInstanceTurnsCriticalIsNotPromoted() throws IOException {
+        AtomicInteger queries = new AtomicInteger();
+        try (ScriptedMember member = ScriptedMember.start(
+                ScriptedMember.unary(
+                        ConfigGrpc.getReceiptsMethod(),
+                        request -> ConfigReceiptsResponse.newBuilder()
+                                .setGrayVersion(2)
+                                .addReceipts(ConfigReceipt.newBuilder()
+                                        .setInstance(ConfigInstance.newBuilder().setId("pay/host/1"))
+                                        .setMeantVersion(2)
+                                        .setRunningVersion(2)
+                                        .setHealth(
+                                                queries.incrementAndGet() == 1
+                                                        ? ConfigHealth.CONFIG_HEALTH_HEALTHY
+                                                        : ConfigHealth.CONFIG_HEALTH_CRITICAL))
+                                .build()),
+                ScriptedMember.unary(
+                        ConfigGrpc.getAbortGrayMethod(), request -> ConfigGrayResponse.getDefaultInstance()))) {
+            CommandRun run = CommandRun.against(member.endpoint())
+                    .run("config", "gray", "promote", "pay/app.yaml", "--wait=1m", "--timeout=30s");
 
-assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.UNAVAILABLE);
-assertThat(run.err()).contains("pay/host/1 was healthy, and became critical");
-}
-}
+            assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.UNAVAILABLE);
+            assertThat(run.err()).contains("pay/host/1 was healthy, and became critical");
+        }
+    }
 
-@Test
+    @Test
     void aFailedMemberDoesNotPreventAPromotionWithAShortWait() throws IOException {
         assertThat(queriesBeforePromotion(Integer.MAX_VALUE, "300ms")).isPositive();
     }

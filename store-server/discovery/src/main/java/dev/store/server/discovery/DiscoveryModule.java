@@ -153,7 +153,7 @@ public final class DiscoveryModule implements ServerModule {
                             "leftovers",
                             () -> expiry.run(context.replica().info(), context.records(), clock.nanoTime())));
         }
-        FailoverController failover = new FailoverController(view, regions, progress, context.records());
+        FailoverController failover = new FailoverController(view, context.records());
         context.everyOnLeader(
                 FailoverController.INTERVAL,
                 "failover",

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Copies one part of an import while this member leads and the link and the import stay the same.
  *
  * <p>It asks for the next changes only after it has written the last ones, so it holds one response at a time, and changes that follow each
- * other quickly share a write. A new stream starts from what the copy has, and not from a saved position. After a write has failed, the
+ * other quickly share a write. A new stream starts from what the copy has received, and not from a saved position. After a write has failed, the
  * session ends, because that write could still be applied; the next session fences it.
  *
  * <p>The client's reconnect loop runs the methods one at a time, so the fields need no lock.
@@ -41,8 +41,8 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
 
     private static final Logger LOG = LoggerFactory.getLogger(ImportSession.class);
 
-    /** A source that takes longer for one response is left for another member. */
-    private static final long RESPONSE_NANOS = Duration.ofSeconds(12).toNanos();
+    /** A source that sends nothing for this long is left for another member. */
+    private static final long SILENCE_NANOS = Duration.ofSeconds(12).toNanos();
 
     private static final Duration REFUSED_DELAY = Duration.ofSeconds(2);
 
@@ -56,7 +56,10 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
     private Calls.@Nullable Stream<RegionExportRequest> stream;
     private CopiedData.@Nullable Importer importer;
     private Iterator<List<KnownCopy>> known = Collections.emptyIterator();
-    private long askedNanos;
+
+    /** When the last request was sent, or later bytes of its response arrived. gRPC sets it on its own thread. */
+    private volatile long heardNanos;
+
     private long roundNanos;
     private long seenRevision;
     private boolean complete;
@@ -98,7 +101,7 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
     /** Call it about once a second, from any thread. */
     void tick() {
         loop.execute(() -> {
-            if (stream != null && System.nanoTime() - askedNanos > RESPONSE_NANOS) {
+            if (stream != null && System.nanoTime() - heardNanos > SILENCE_NANOS) {
                 stream.leave();
                 stream = null;
             }
@@ -108,17 +111,19 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
 
     @Override
     public Calls.Stream<RegionExportRequest> open(Calls.StreamListener<RegionExportResponse> listener) {
-        importer = data.importer(fence);
+        importer = importer != null && importer.outlastsStream() ? importer : data.importer(fence);
         known = Lists.partition(importer.known(), Exports.KNOWN_PER_REQUEST).iterator();
-        Calls.Stream<RegionExportRequest> opened = source.stream(RegionsGrpc.getExportMethod(), listener);
+        Calls.Stream<RegionExportRequest> opened = source.streamWithProgress(
+                RegionsGrpc.getExportMethod(), listener, () -> heardNanos = System.nanoTime());
         stream = opened;
         ask(true);
         return opened;
     }
 
     private void ask(boolean beginsRound) {
-        askedNanos = System.nanoTime();
-        roundNanos = beginsRound ? askedNanos : roundNanos;
+        long now = System.nanoTime();
+        heardNanos = now;
+        roundNanos = beginsRound ? now : roundNanos;
         RegionExportRequest.Builder request = RegionExportRequest.newBuilder()
                 .setNamespace(fence.id().namespace())
                 .setRegion(link.getRegion())
@@ -157,12 +162,14 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
         });
     }
 
-    /** Writes only when the copy becomes fresh or stale, and every few minutes, so an idle link keeps the log idle. */
+    /** Writes only when the copy becomes fresh or stale or its source is evacuated, and every few minutes, so an idle link keeps the log idle. */
     private void recordProgress() {
         RegionSyncRecord stored = fence.sync();
         OptionalLong ageMs = progress.ageMs();
-        RegionSyncRecord.Builder next =
-                stored.toBuilder().setStale(progress.isOverdue() || (stored.getStale() && ageMs.isEmpty()));
+        RegionSyncRecord.Builder next = stored.toBuilder()
+                .setStale(progress.isOverdue()
+                        || (ageMs.isEmpty() && CopyProgress.isStale(stored, System.currentTimeMillis())))
+                .setSourceEvacuated(ageMs.isEmpty() ? stored.getSourceEvacuated() : progress.isSourceEvacuated());
         long provenAtMs = System.currentTimeMillis() - ageMs.orElse(0);
         if (compared) {
             next.setAcceptedAt(fence.settings().value().getAcceptedAt());

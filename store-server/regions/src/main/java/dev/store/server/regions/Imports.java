@@ -154,6 +154,16 @@ final class Imports implements AutoCloseable {
             threads.execute(session::start);
         } catch (StoreException e) {
             progress.failed(String.valueOf(e.getMessage()));
+            if (progress.isOverdue() && !fence.sync().getStale()) {
+                // No session records this, and failover goes by the record. The next run repeats a write that fails.
+                var _ = context.server()
+                        .records()
+                        .commit(fence.command()
+                                .put(
+                                        key.id.syncKey(key.part),
+                                        fence.sync().toBuilder().setStale(true).build())
+                                .build());
+            }
         }
     }
 

@@ -27,6 +27,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -135,11 +136,13 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
                         .setService(service.name())
                         .addAllTargets(service.policy().getFailoverList())
                         .addAllProblems(targets.problems(namespace, service.name(), service.policy()));
-                if (service.failsOver()) {
-                    one.setActive(service.failover());
+                ResolvedService called =
+                        Objects.requireNonNullElse(services.forCallers().service(namespace, service.name()), service);
+                if (called.failsOver()) {
+                    one.setActive(called.failover());
                 }
                 one.setNotEvacuated(status.getEvacuated()
-                        && !service.failover().getEvacuation()
+                        && !called.failover().getEvacuation()
                         && !service.serving().isEmpty());
                 all.add(one.build());
             });

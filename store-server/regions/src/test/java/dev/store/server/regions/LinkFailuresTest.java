@@ -16,6 +16,8 @@ import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessGrpc;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.ConfigDeleteRequest;
+import dev.store.api.v1.ConfigDeletion;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.CopyStatus;
 import dev.store.api.v1.CreateTokenRequest;
@@ -31,6 +33,7 @@ import dev.store.api.v1.SetAccessModeRequest;
 import dev.store.api.v1.SetLinkRequest;
 import dev.store.api.v1.SetLinkResponse;
 import dev.store.api.v1.StatusRequest;
+import dev.store.server.testing.ConfigMessages;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCa;
 import dev.store.server.testing.TestCluster;
@@ -48,6 +51,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests links while a region restarts, loses its leader, is rebuilt, or renews its credentials. */
 @Order(1) // Its long waits would otherwise come last.
@@ -179,6 +184,61 @@ class LinkFailuresTest {
                 eu.awaitCurrent(us);
                 assertThat(eu.entries()).containsEntry("shared/a", "a: newer");
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"deleted", "deleted again", "published further"})
+    void aSourceOnAnOldDiskIsRefusedIfItIsFirstSeenWithHigherRevisions(String entry) throws IOException {
+        try (Region eu = region("eu", 1);
+                Region us = region("us", 1)) {
+            us.publish("shared/a", "a: 1");
+            us.delete("shared/a");
+            us.cluster.node(0).stop();
+            try (TestCluster old = us.cluster.copy(directory.resolve("old"))) {
+                old.restart(old.node(0));
+                old.awaitReady();
+                us.cluster.restart(us.cluster.node(0));
+                us.cluster.awaitReady();
+                us.publish("shared/a", "a: lost");
+                eu.linkTo(us);
+                eu.importFrom(us, groups("shared"));
+                var config = ConfigGrpc.newBlockingStub(old.leader().channel());
+                for (int i = 0; i < 10; i++) {
+                    config.publish(
+                            us.publication(yaml(i < 8 || entry.equals("deleted") ? "other/a" : "shared/a", "a: " + i))
+                                    .build());
+                }
+                if (entry.equals("deleted again")) {
+                    config.delete(ConfigDeleteRequest.newBuilder()
+                            .addDeletions(ConfigDeletion.newBuilder().setKey(ConfigMessages.key("shared/a")))
+                            .build());
+                }
+
+                us.door.redirect(
+                        HostAndPort.fromString(old.node(0).clientEndpoint()).getPort());
+                us.door.drop();
+
+                eu.awaitError(us, "has lost writes");
+                assertThat(eu.entries()).containsEntry("shared/a", "a: lost");
+            }
+        }
+    }
+
+    @Test
+    void aLinkThatBreaksAgainAndAgainGoesOnWhereItStopped() throws IOException {
+        try (Region eu = region("eu", 1);
+                Region us = region("us", 1)) {
+            for (int i = 0; i < 30; i++) {
+                us.publish("shared/e" + i, "v: " + "x".repeat(100_000));
+            }
+            eu.linkTo(us);
+            us.door.cutAfter(1_500_000);
+
+            eu.importFrom(us, groups("shared"));
+
+            assertThat(eu.entries()).hasSize(30);
+            assertThat(us.door.accepted()).isGreaterThan(3);
         }
     }
 

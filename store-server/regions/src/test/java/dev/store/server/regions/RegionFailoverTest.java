@@ -6,6 +6,7 @@ import static dev.store.server.testing.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Streams;
 import dev.store.api.client.StoreClient;
 import dev.store.api.discovery.BalancerOptions;
 import dev.store.api.discovery.ServiceBalancer;
@@ -17,6 +18,9 @@ import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServicePolicy;
+import dev.store.api.v1.ServiceSummary;
+import dev.store.api.v1.WatchServicesRequest;
+import dev.store.api.v1.WatchServicesResponse;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -24,6 +28,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -255,6 +260,41 @@ class RegionFailoverTest extends TwoRegions {
     }
 
     @Test
+    void aWatcherNeverGetsAnEmptyListWhileATargetHasAnInstance() {
+        runInBoth("pay");
+        eu.policy("pay", to("us"));
+        Iterator<WatchServicesResponse> watch = eu.discovery()
+                .withDeadlineAfter(30, TimeUnit.SECONDS)
+                .watchServices(WatchServicesRequest.newBuilder()
+                        .setNamespace(eu.namespace)
+                        .setService("pay")
+                        .build());
+        watch.next();
+        for (int i = 0; i < 5; i++) {
+            eu.deregister("pay", "1");
+            awaitChange(watch, true);
+            eu.register("pay", "1", "10.1.0.1");
+            awaitChange(watch, false);
+        }
+    }
+
+    private static void awaitChange(Iterator<WatchServicesResponse> watch, boolean failsOver) {
+        ServiceSummary summary = Streams.stream(watch)
+                .flatMap(response -> response.getServicesList().stream())
+                .filter(one -> one.getPassing() == 0 || one.hasFailover() == failsOver)
+                .findFirst()
+                .orElseThrow();
+        assertThat(summary.getPassing()).as("%s", summary).isPositive();
+    }
+
+    @Test
+    void anAddressInBracketsIsShownWithout() {
+        eu.register("pay", "1", "[2001:db8::5]");
+
+        assertThat(eu.addresses(eu.query("pay"))).containsExactly("2001:db8::5");
+    }
+
+    @Test
     void invalidTargetsAreRefused() {
         for (String target : List.of("eu", "US", "", "service:pay", "service:a/b")) {
             refused(ErrorCode.INVALID_ARGUMENT, () -> eu.policy("pay", to(target)));
@@ -308,12 +348,12 @@ class RegionFailoverTest extends TwoRegions {
                 .contains("10.2.0.1", "10.2.0.2", "\"Node\":\"host\"")
                 .doesNotContain("10.1.0.1");
         assertThat(get("/v1/catalog/services?dc=us").body()).contains("api");
+        assertThat(get("/v1/health/service/API?dc=us").body()).contains("10.2.0.1");
+        eu.register("only-here", "1", "10.1.0.1");
+        assertThat(get("/v1/health/service/only-here?dc=us&index=1&wait=10ms").body())
+                .isEqualToIgnoringWhitespace("[]");
         for (String path : List.of(
-                "health/service/api?dc=mars",
-                "health/service/absent?dc=us",
-                "catalog/services?dc=us&ns=other",
-                "kv/a?dc=us",
-                "catalog/nodes?dc=us")) {
+                "health/service/api?dc=mars", "catalog/services?dc=us&ns=other", "kv/a?dc=us", "catalog/nodes?dc=us")) {
             assertThat(get("/v1/" + path).statusCode()).as(path).isEqualTo(500);
         }
 

@@ -13,6 +13,8 @@ import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.GrpcErrors;
 import dev.store.raft.LeaderContact;
 import dev.store.server.consul.filter.ConsulFilter;
 import dev.store.server.consul.protocol.ConsulException;
@@ -160,7 +162,10 @@ final class ConsulService implements NonStreamingService, ClassifiedService {
                 .thenApply(written -> response(context, written))
                 .exceptionally(failure -> {
                     ConsulException error = ConsulException.of(failure);
-                    if (error.status() == 500) {
+                    if (ConsulException.hasCode(failure, ErrorCode.INTERNAL)
+                            && !(GrpcErrors.unwrap(failure) instanceof ConsulException)) {
+                        LOG.error("Consul request failed: path={}", context.path(), failure);
+                    } else if (error.status() == 500) {
                         LOG.debug("Consul request failed: path={}", context.path(), failure);
                     }
                     return error(error, context);

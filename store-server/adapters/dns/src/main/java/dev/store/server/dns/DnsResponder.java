@@ -11,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Message;
@@ -133,7 +134,9 @@ final class DnsResponder {
         if (code == ErrorCode.PERMISSION_DENIED || code == ErrorCode.UNAUTHENTICATED) {
             return Rcode.REFUSED;
         }
-        LOG.debug("DNS query failed", cause);
+        LOG.atLevel(code == ErrorCode.INTERNAL ? Level.ERROR : Level.DEBUG)
+                .setCause(cause)
+                .log("DNS query failed");
         return Rcode.SERVFAIL;
     }
 

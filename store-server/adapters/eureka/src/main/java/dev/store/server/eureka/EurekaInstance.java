@@ -66,14 +66,15 @@ record EurekaInstance(InstanceState state, boolean isProtected) {
         return true;
     }
 
-    /** Whether the name is in the comma-separated list of virtual addresses. For other interfaces, that is the service's name. */
+    /** Whether the name is in the comma-separated list of virtual addresses. For other interfaces and for a standby, that is the service's name. */
     boolean hasVip(String name, boolean secure) {
-        if (!EurekaFields.isEureka(instance())) {
+        if (!EurekaFields.isEureka(instance()) || (!secure && Instances.isStandby(state))) {
             return !secure && instance().getService().equalsIgnoreCase(name);
         }
-        return List.of(EurekaFields.get(instance(), secure ? EurekaFields.SECURE_VIP : EurekaFields.VIP, "")
-                        .split(",", -1))
-                .contains(name);
+        String own = EurekaFields.get(instance(), secure ? EurekaFields.SECURE_VIP : EurekaFields.VIP, "");
+        return Instances.isStandby(state)
+                ? !own.isEmpty() && instance().getService().equalsIgnoreCase(name)
+                : List.of(own.split(",", -1)).contains(name);
     }
 
     ObjectNode json() {
@@ -109,8 +110,11 @@ record EurekaInstance(InstanceState state, boolean isProtected) {
         putLease(json, changed, action.equals(DELETED));
         putMetadata(json, EurekaFields.metadata(instance));
         EurekaFields.VERBATIM.forEach(field -> putIfPresent(json, field));
-        if (!EurekaFields.isEureka(instance)) {
+        if (!EurekaFields.isEureka(instance) || Instances.isStandby(state)) {
             json.put(EurekaFields.VIP, instance.getService());
+        }
+        if (json.has(EurekaFields.SECURE_VIP) && Instances.isStandby(state)) {
+            json.put(EurekaFields.SECURE_VIP, instance.getService());
         }
         return json.put("isCoordinatingDiscoveryServer", "false")
                 .put(EurekaFields.UPDATED, Long.toString(changed))
@@ -149,6 +153,11 @@ record EurekaInstance(InstanceState state, boolean isProtected) {
                     .put("name", name)
                     .putObject("metadata");
             EurekaFields.amazonMetadata(instance()).forEach(metadata::put);
+            if (Instances.sourceRegion(state).isPresent()) {
+                // A client derives the region from the zone, and would not call this instance if it also fetches that
+                // region.
+                metadata.remove("availability-zone");
+            }
         } else {
             dataCenter
                     .put("@class", "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo")

@@ -26,6 +26,7 @@ public final class EurekaModule implements ServerModule {
                         new EurekaService(
                                 store,
                                 applications,
+                                new Applications(services.inventory()),
                                 new Applications(services),
                                 changes,
                                 context.authorizer(),

@@ -36,6 +36,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -43,6 +45,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** The HTTP service for {@code /eureka/}. As in Eureka, responses are XML unless the client accepts JSON. */
 final class EurekaService implements NonStreamingService, ClassifiedService {
     static final String PATH = "/eureka/";
+    private static final Logger LOG = LoggerFactory.getLogger(EurekaService.class);
 
     private static final String REPLICATION_HEADER = "x-netflix-discovery-replication";
     private static final String OVERRIDE_PARAMETER = "overriddenstatus";
@@ -61,6 +64,9 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
     /** As callers get them, with failover. */
     private final Applications applications;
 
+    /** As Prometheus gets them. */
+    private final Applications inventory;
+
     /** Those that writes can name. */
     private final Applications local;
 
@@ -71,6 +77,7 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
     EurekaService(
             AdapterCalls store,
             Applications applications,
+            Applications inventory,
             Applications local,
             RecentChanges changes,
             Authorizer authorizer,
@@ -79,6 +86,7 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
         this.store = store;
         this.applications = applications;
         this.local = local;
+        this.inventory = inventory;
         this.writes = new EurekaWrites(local, records, System::currentTimeMillis);
         this.allApplications = new ApplicationListCache(
                 changes::registryVersion, selected -> applications.list(instance -> true, 1, selected));
@@ -119,6 +127,9 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
         }
         return HttpResponse.of(response.exceptionally(failure -> {
             EurekaException error = EurekaException.of(failure);
+            if (error.status() == 500) {
+                LOG.error("Eureka request failed: path={}", context.path(), failure);
+            }
             return HttpResponse.of(HttpStatus.valueOf(error.status()), MediaType.PLAIN_TEXT_UTF_8, error.text());
         }));
     }
@@ -127,7 +138,13 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
         // The hash in front of a list takes a pass over all its instances.
         context.setRequestTimeout(TimeoutMode.SET_FROM_START, ListBody.TIMEOUT);
         return switch (route.operation()) {
-            case GET_ALL -> list(context, json, () -> allApplications.body(json, accountant(context)));
+            case GET_ALL ->
+                list(
+                        context,
+                        json,
+                        () -> takesInventory(context)
+                                ? body(inventory.list(_ -> true, 1, accountant(context)), json)
+                                : allApplications.body(json, accountant(context)));
             case GET_DELTA -> list(context, json, () -> delta.body(json, accountant(context)));
             case GET_VIP, GET_SECURE_VIP -> {
                 boolean secure = route.operation() == EurekaRoute.Operation.GET_SECURE_VIP;
@@ -141,6 +158,11 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
                         () -> body(root("instance", byId(route.name()).json()), json));
             default -> application(context, route, json);
         };
+    }
+
+    /** Prometheus reads the same list as callers do, and only its user agent tells it from them. */
+    private static boolean takesInventory(ServiceRequestContext context) {
+        return context.request().headers().get(HttpHeaderNames.USER_AGENT, "").startsWith("Prometheus/");
     }
 
     /** Accounts for the applications that are added to a list, by the number of their instances. */

@@ -1,19 +1,15 @@
 package dev.store.server.configuration.model;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.v1.Put;
 import dev.store.raft.HeapScale;
 import dev.store.raft.keyspace.KeyRecord;
-import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigPolicyRecord;
 import dev.store.raft.v1.ConfigRecord;
-import dev.store.raft.v1.ConfigSchemaRecord;
 import dev.store.server.configuration.content.schema.AttachedSchema;
 import dev.store.server.configuration.model.names.EntryName;
-import dev.store.server.kernel.records.ConfigHeads;
 import dev.store.server.kernel.records.RecordChange;
 import dev.store.server.kernel.records.RecordView;
 import dev.store.server.kernel.records.ViewMemory;
@@ -26,8 +22,6 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,10 +52,9 @@ public final class ConfigView implements RecordView {
         void reloaded(long revision);
     }
 
-    
     private final Listener listener;
     private volatile ViewState current;
-private ViewReload reload;
+    private ViewReload reload;
     private long revision;
     private final GroupRevisions groupRevisions = new GroupRevisions();
     private final ReferenceIndex references =
@@ -74,7 +67,8 @@ private ViewReload reload;
 
     ConfigView(Listener listener, long maxHeldBytes) {
         this.listener = listener;
-        this.current = new ViewState(new ContentCache(maxHeldBytes)); this.reload = new ViewReload(current);
+        this.current = new ViewState(new ContentCache(maxHeldBytes));
+        this.reload = new ViewReload(current);
     }
 
     /** The state of an entry; null unless it is {@linkplain EntryState#isLive live}. */
@@ -176,16 +170,20 @@ private ViewReload reload;
     }
 
     @Override
-    public void loading() { reload = new ViewReload(current); }
+    public void loading() {
+        reload = new ViewReload(current);
+    }
 
-@Override
-public void load(String namespace, RecordKind kind, ByteString key, KeyRecord present) { reload.load(namespace, kind, key, present); }
+    @Override
+    public void load(String namespace, RecordKind kind, ByteString key, KeyRecord present) {
+        reload.load(namespace, kind, key, present);
+    }
 
     @Override
     public synchronized void loaded(long at) {
         current = reload.finish();
-// This frees the previous state.
-loading();
+        // This frees the previous state.
+        loading();
         revision = at;
         groupRevisions.changedAll(at);
         references.reloaded(current.entries.values());
@@ -245,14 +243,18 @@ loading();
             EntryState after =
                     current.releases.withRule(changed(at, name, entries.get(name), grays.get(name), versions));
             EntryState before = current.entries.get(name);
-EntryState stored = current.contents.replace(before, after);
-if (after.isLive()) { current.entries.put(name, stored); } else { current.entries.remove(name); }
+            EntryState stored = current.contents.replace(before, after);
+            if (after.isLive()) {
+                current.entries.put(name, stored);
+            } else {
+                current.entries.remove(name);
+            }
             if (after.canaryRecord() == null) {
                 current.canaries.remove(name);
             } else {
                 current.canaries.add(name);
             }
-            
+
             references.changed(after);
             // Count the state as stored, which may be without its content.
             memory.replaced(before, current.entries.get(name));
@@ -320,5 +322,4 @@ if (after.isLive()) { current.entries.put(name, stored); } else { current.entrie
         }
         throw new IllegalStateException("version " + number + " of entry " + name + " was never written");
     }
-
 }

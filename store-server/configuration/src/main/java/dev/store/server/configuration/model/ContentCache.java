@@ -1,33 +1,5 @@
 package dev.store.server.configuration.model;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import dev.store.api.v1.Put;
-import dev.store.raft.HeapScale;
-import dev.store.raft.keyspace.KeyRecord;
-import dev.store.raft.keyspace.RecordKey;
-import dev.store.raft.keyspace.RecordKind;
-import dev.store.raft.v1.ConfigGrayRecord;
-import dev.store.raft.v1.ConfigPolicyRecord;
-import dev.store.raft.v1.ConfigRecord;
-import dev.store.raft.v1.ConfigSchemaRecord;
-import dev.store.server.configuration.content.schema.AttachedSchema;
-import dev.store.server.configuration.model.names.EntryName;
-import dev.store.server.kernel.records.ConfigHeads;
-import dev.store.server.kernel.records.RecordChange;
-import dev.store.server.kernel.records.RecordView;
-import dev.store.server.kernel.records.ViewMemory;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +11,9 @@ final class ContentCache {
     /** During a reload, the content of the previous state and the new content that is not shared with it. Both are in memory. */
     private long reloadBytes;
 
-    ContentCache(long maxBytes) { this.maxBytes = maxBytes; }
+    ContentCache(long maxBytes) {
+        this.maxBytes = maxBytes;
+    }
 
     /** An empty cache for the state that will replace this one's. */
     ContentCache forReload() {
@@ -48,13 +22,16 @@ final class ContentCache {
         return next;
     }
 
-    long heldBytes() { return heldBytes; }
+    long heldBytes() {
+        return heldBytes;
+    }
 
     /** Returns a changed entry as the view stores it: without its content if that does not fit. */
     EntryState replace(@Nullable EntryState before, EntryState after) {
         long released = before == null ? 0 : bytes(before);
         boolean fits = bytes(after) <= released || heldBytes - released + bytes(after) <= maxBytes;
-        EntryState stored = fits ? after : after.withVersions(withoutContent(after.newest()), withoutContent(after.canary()));
+        EntryState stored =
+                fits ? after : after.withVersions(withoutContent(after.newest()), withoutContent(after.canary()));
         heldBytes += bytes(stored) - released;
         return stored;
     }
@@ -69,7 +46,12 @@ final class ContentCache {
     /** Returns a reloaded version as the view stores it: the equal one of the previous state, or without its content if that does not fit. */
     EntryVersion load(EntryVersion version, @Nullable EntryState before) {
         long bytes = version.entry().getSizeBytes();
-        EntryVersion known = before == null ? null : Stream.of(before.newest(), before.canary()).filter(version::equals).findFirst().orElse(null);
+        EntryVersion known = before == null
+                ? null
+                : Stream.of(before.newest(), before.canary())
+                        .filter(version::equals)
+                        .findFirst()
+                        .orElse(null);
         if (heldBytes + bytes > maxBytes || (known == null && reloadBytes + bytes > maxBytes)) {
             return version.withoutContent();
         }
@@ -78,11 +60,19 @@ final class ContentCache {
         return known == null ? version : known;
     }
 
-    private static @Nullable EntryVersion withoutContent(@Nullable EntryVersion version) { return version == null ? null : version.withoutContent(); }
+    private static @Nullable EntryVersion withoutContent(@Nullable EntryVersion version) {
+        return version == null ? null : version.withoutContent();
+    }
 
-    private static boolean isHeld(@Nullable EntryVersion version) { return version == null || version.cached(); }
+    private static boolean isHeld(@Nullable EntryVersion version) {
+        return version == null || version.cached();
+    }
 
-    private static long bytes(EntryState state) { return bytes(state.newest()) + bytes(state.canary()); }
+    private static long bytes(EntryState state) {
+        return bytes(state.newest()) + bytes(state.canary());
+    }
 
-    private static long bytes(@Nullable EntryVersion version) { return version == null || !version.cached() ? 0 : version.entry().getSizeBytes(); }
+    private static long bytes(@Nullable EntryVersion version) {
+        return version == null || !version.cached() ? 0 : version.entry().getSizeBytes();
+    }
 }

@@ -1,8 +1,8 @@
 package dev.store.server.configuration.model;
 
-import dev.store.raft.keyspace.KeyRecord;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGray;
+import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.model.names.EntryName;
@@ -100,12 +100,22 @@ public record EntryState(
     }
 
     EntryState withVersions(@Nullable EntryVersion newest, @Nullable EntryVersion canary) {
-        return new EntryState(name, record, modRevision, newest, canary, canaryRecord, canaryModRevision, rule, revision);
+        return new EntryState(
+                name, record, modRevision, newest, canary, canaryRecord, canaryModRevision, rule, revision);
     }
 
     /** The state with the record of its canary release, which is null if there is none. */
     EntryState withCanary(@Nullable KeyRecord row, long revision) {
         ConfigGrayRecord gray = row == null ? null : ConfigKeyspaceReader.parseGray(name, row);
-        return new EntryState(name, record, modRevision, newest, canary, gray, row == null ? 0 : row.modRevision(), gray == null ? null : CanaryRule.of(name, gray.getRule()), revision);
+        return new EntryState(
+                name,
+                record,
+                modRevision,
+                newest,
+                canary,
+                gray,
+                row == null ? 0 : row.modRevision(),
+                gray == null ? null : CanaryRule.of(name, gray.getRule()),
+                revision);
     }
 }

@@ -1,35 +1,13 @@
 package dev.store.server.configuration.model;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
-import dev.store.api.v1.Put;
-import dev.store.raft.HeapScale;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
-import dev.store.raft.v1.ConfigGrayRecord;
-import dev.store.raft.v1.ConfigPolicyRecord;
 import dev.store.raft.v1.ConfigRecord;
-import dev.store.raft.v1.ConfigSchemaRecord;
-import dev.store.server.configuration.content.schema.AttachedSchema;
 import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.records.ConfigHeads;
-import dev.store.server.kernel.records.RecordChange;
-import dev.store.server.kernel.records.RecordView;
-import dev.store.server.kernel.records.ViewMemory;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link ViewState} from the keyspace. It reuses the unchanged entries of the previous one, so it does not need twice the memory. */
 final class ViewReload {
@@ -64,17 +42,24 @@ final class ViewReload {
     /** Every change to an entry rewrites its head record, so comparing that revision is enough. */
     private void loadHead(EntryName name, KeyRecord present) {
         ConfigRecord head = ConfigKeyspaceReader.parse(name, present);
-        if (!ConfigHeads.isLive(head)) { return; }
+        if (!ConfigHeads.isLive(head)) {
+            return;
+        }
         EntryState known = previous.entries.get(name);
         long revision = present.modRevision();
-        next.entries.put(name, known != null && known.modRevision() == revision && next.contents.share(known) ? known
-            : new EntryState(name, head, revision, null, null, null, 0, null, revision));
+        next.entries.put(
+                name,
+                known != null && known.modRevision() == revision && next.contents.share(known)
+                        ? known
+                        : new EntryState(name, head, revision, null, null, null, 0, null, revision));
     }
 
     private void loadCanary(EntryName name, KeyRecord present) {
         EntryState state = Objects.requireNonNull(next.entries.get(name), "entry of a canary release");
         next.canaries.add(name);
-        if (!isReused(state)) { next.entries.put(name, state.withCanary(present, present.modRevision())); }
+        if (!isReused(state)) {
+            next.entries.put(name, state.withCanary(present, present.modRevision()));
+        }
     }
 
     private void loadVersion(EntryName name, long number, KeyRecord present) {
@@ -82,8 +67,10 @@ final class ViewReload {
         boolean newest = state.record().getNewestVersion() == number;
         boolean canary = state.record().getGrayVersion() == number;
         if ((newest || canary) && !isReused(state)) {
-            EntryVersion version = next.contents.load(EntryVersion.read(name, number, present), previous.entries.get(name));
-            next.entries.put(name, state.withVersions(newest ? version : state.newest(), canary ? version : state.canary()));
+            EntryVersion version =
+                    next.contents.load(EntryVersion.read(name, number, present), previous.entries.get(name));
+            next.entries.put(
+                    name, state.withVersions(newest ? version : state.newest(), canary ? version : state.canary()));
         }
     }
 

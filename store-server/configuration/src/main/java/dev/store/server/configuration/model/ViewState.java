@@ -1,34 +1,15 @@
 package dev.store.server.configuration.model;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import dev.store.api.v1.Put;
-import dev.store.raft.HeapScale;
 import dev.store.raft.keyspace.KeyRecord;
-import dev.store.raft.keyspace.RecordKey;
-import dev.store.raft.keyspace.RecordKind;
-import dev.store.raft.v1.ConfigGrayRecord;
 import dev.store.raft.v1.ConfigPolicyRecord;
-import dev.store.raft.v1.ConfigRecord;
 import dev.store.raft.v1.ConfigSchemaRecord;
 import dev.store.server.configuration.content.schema.AttachedSchema;
 import dev.store.server.configuration.model.names.EntryName;
-import dev.store.server.kernel.records.ConfigHeads;
-import dev.store.server.kernel.records.RecordChange;
-import dev.store.server.kernel.records.RecordView;
-import dev.store.server.kernel.records.ViewMemory;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The complete state of {@link ConfigView}. A reload replaces it as a whole. */
@@ -42,7 +23,9 @@ final class ViewState {
     final ActiveReleases releases = new ActiveReleases();
     final ContentCache contents;
 
-    ViewState(ContentCache contents) { this.contents = contents; }
+    ViewState(ContentCache contents) {
+        this.contents = contents;
+    }
 
     void putSchema(EntryName name, @Nullable KeyRecord row) {
         if (row == null) {

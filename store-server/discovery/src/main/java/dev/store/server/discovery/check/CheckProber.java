@@ -154,11 +154,16 @@ public final class CheckProber {
                 return CompletableFuture.completedFuture(found);
             }
             try {
-HttpTarget next = target.follow(redirect, List.of(check.tls().getServerName(), NetUtil.toAddressString(host)));
-return requests < REQUESTS_MAX ? http(check, host, next, requests + 1) : CompletableFuture.completedFuture(Result.critical("stopped after " + REQUESTS_MAX + " redirects"));
-} catch (HttpTarget.Refused e) {
-return CompletableFuture.completedFuture(Result.critical("redirect to " + InstanceRequests.quote(redirect.location()) + " not followed: " + e.getMessage()));
-}
+                HttpTarget next =
+                        target.follow(redirect, List.of(check.tls().getServerName(), NetUtil.toAddressString(host)));
+                return requests < REQUESTS_MAX
+                        ? http(check, host, next, requests + 1)
+                        : CompletableFuture.completedFuture(
+                                Result.critical("stopped after " + REQUESTS_MAX + " redirects"));
+            } catch (HttpTarget.Refused e) {
+                return CompletableFuture.completedFuture(Result.critical("redirect to "
+                        + InstanceRequests.quote(redirect.location()) + " not followed: " + e.getMessage()));
+            }
         });
     }
 

@@ -1,9 +1,8 @@
 package dev.store.server.discovery.check;
 
-import dev.store.server.discovery.request.InstanceRequests;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.HttpCheck;
-import io.netty.handler.codec.http.HttpDecoderConfig;
+import dev.store.server.discovery.request.InstanceRequests;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
@@ -11,6 +10,7 @@ import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.HttpClientCodec;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 final class HttpProbe {
     private static final int BODY_BYTES = 1_024;
     private static final int HEAD_BYTES = 1 << 20;
-private static final int TOO_MANY_REQUESTS = 429;
+    private static final int TOO_MANY_REQUESTS = 429;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
 
     private final String host;
@@ -94,9 +94,16 @@ private static final int TOO_MANY_REQUESTS = 429;
     }
 
     void install(ChannelPipeline pipeline) {
-        // Accept what Go's client does, as in Consul. Netty's stricter defaults protect proxies, which pass a message on.
-HttpDecoderConfig lenient = new HttpDecoderConfig().setStrictLineParsing(false).setUseRfc9112TransferEncoding(false).setAllowDuplicateContentLengths(true).setValidateHeaders(false).setMaxInitialLineLength(HEAD_BYTES).setMaxHeaderSize(HEAD_BYTES);
-pipeline.addLast(new HttpClientCodec(lenient, false, false));
+        // Accept what Go's client does, as in Consul. Netty's stricter defaults protect proxies, which pass a message
+        // on.
+        HttpDecoderConfig lenient = new HttpDecoderConfig()
+                .setStrictLineParsing(false)
+                .setUseRfc9112TransferEncoding(false)
+                .setAllowDuplicateContentLengths(true)
+                .setValidateHeaders(false)
+                .setMaxInitialLineLength(HEAD_BYTES)
+                .setMaxHeaderSize(HEAD_BYTES);
+        pipeline.addLast(new HttpClientCodec(lenient, false, false));
         pipeline.addLast(new Handler());
     }
 
@@ -113,7 +120,9 @@ pipeline.addLast(new HttpClientCodec(lenient, false, false));
         protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
             if (message instanceof HttpResponse head) {
                 if (!head.decoderResult().isSuccess()) {
-                    result.complete(CheckProber.Result.critical("the response is not valid HTTP: " + InstanceRequests.quote(String.valueOf(head.decoderResult().cause().getMessage()))));
+                    result.complete(CheckProber.Result.critical("the response is not valid HTTP: "
+                            + InstanceRequests.quote(
+                                    String.valueOf(head.decoderResult().cause().getMessage()))));
                 }
                 // Skip informational responses such as 100 and 103.
                 response = head.status().code() / 100 == 1 ? null : head;

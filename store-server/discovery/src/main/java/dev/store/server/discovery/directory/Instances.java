@@ -72,6 +72,11 @@ public final class Instances {
                 : Optional.empty();
     }
 
+    /** Whether an instance belongs to a standby, and is shown under the name of the service that fails over. */
+    public static boolean isStandby(InstanceState state) {
+        return isCopy(state) && sourceRegion(state).isEmpty();
+    }
+
     public static boolean isNode(Instance instance) {
         return instance.getService().equals(NODES);
     }

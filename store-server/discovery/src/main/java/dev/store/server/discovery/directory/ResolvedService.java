@@ -53,6 +53,11 @@ public record ResolvedService(
                 ServiceFailover.getDefaultInstance());
     }
 
+    /** The same state under another revision. */
+    public ResolvedService at(long later) {
+        return new ResolvedService(name, later, policy, protectPercent, isProtected, instances, serving, failover);
+    }
+
     public boolean failsOver() {
         return !failover.getTarget().isEmpty();
     }

@@ -96,6 +96,14 @@ public interface ServiceDirectory {
         return this;
     }
 
+    /**
+     * The services for a reader that monitors instances. They fail over as for callers, but an evacuation takes no working local
+     * instances away.
+     */
+    default ServiceDirectory inventory() {
+        return this;
+    }
+
     /** The same services without failover. */
     default ServiceDirectory local() {
         return this;

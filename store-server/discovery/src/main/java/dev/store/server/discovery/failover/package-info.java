@@ -1,4 +1,4 @@
-/** The leader's choice of the service or region that gets the calls of a failed service. */
+/** The validation of failover policies, and the leader's job that delays the return of callers. */
 @NullMarked
 package dev.store.server.discovery.failover;
 

@@ -34,10 +34,7 @@ final class TargetGroups {
     }
 
     static String target(Instance instance) {
-        String host =
-                instance.getAddress().contains(":") && !instance.getAddress().startsWith("[")
-                        ? "[" + instance.getAddress() + "]"
-                        : instance.getAddress();
+        String host = instance.getAddress().contains(":") ? "[" + instance.getAddress() + "]" : instance.getAddress();
         String port = port(instance);
         return port.isEmpty() ? host : host + ":" + port;
     }

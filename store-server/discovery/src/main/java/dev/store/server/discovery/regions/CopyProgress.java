@@ -65,6 +65,10 @@ public final class CopyProgress {
             return nanoClock.getAsLong() - provenNanos.orElse(startedNanos) > STALE_AFTER.toNanos();
         }
 
+        public synchronized boolean isSourceEvacuated() {
+            return status.getSourceEvacuated();
+        }
+
         private synchronized CopyStatus.Builder details() {
             return status.clone();
         }
@@ -94,6 +98,14 @@ public final class CopyProgress {
         trackers.keySet().removeIf(key -> !copied.test(key.id, key.part));
     }
 
+    /** Whether a copy is stale for a leader that has no proof of its own. Leaders that replace each other quickly must not keep an old copy fresh. */
+    public static boolean isStale(RegionSyncRecord stored, long nowMs) {
+        return stored.getStale()
+                || (stored.getProvenAtMs() != 0
+                        && nowMs - stored.getProvenAtMs()
+                                > RECORD_EVERY.plus(STALE_AFTER).toMillis());
+    }
+
     public CopyStatus status(ImportId id, ImportId.Part part) {
         Tracker tracker = trackers.get(new Key(id, part));
         if (tracker != null
@@ -112,10 +124,8 @@ public final class CopyProgress {
         if (part == ImportId.Part.CONFIGURATION && regions.imported(id).value().getPaused()) {
             return status.clearError().setState(CopyStatus.State.STATE_PAUSED).build();
         }
-        // Leaders that replace each other quickly must not keep an old copy from becoming stale.
-        boolean wasStale = stored.getStale()
-                || status.getAgeMs() > RECORD_EVERY.plus(STALE_AFTER).toMillis();
-        if ((tracker != null && tracker.isOverdue()) || (proven.isEmpty() && wasStale)) {
+
+        if ((tracker != null && tracker.isOverdue()) || (proven.isEmpty() && isStale(stored, wallClock.getAsLong()))) {
             return status.setState(CopyStatus.State.STATE_STALE).build();
         }
         return status.setState(proven.isPresent() ? CopyStatus.State.STATE_FRESH : CopyStatus.State.STATE_CONNECTING)

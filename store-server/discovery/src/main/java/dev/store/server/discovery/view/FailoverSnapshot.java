@@ -17,11 +17,13 @@ import org.jspecify.annotations.Nullable;
  * What the callers of a service get while it fails over: its local instances and the healthy ones of the target. It is an ordinary
  * snapshot to all clients, which is why released ones need no change. Immutable.
  *
- * <p>Its revision is that of the last change to either side. The leader's choice is in the service's own record, so the revision also
- * rises when callers leave and when they return.
+ * <p>Its revision is that of the last change to either side. It also rises when callers leave and when they return, so callers that have just
+ * returned get a snapshot of this kind too, without a target.
  */
-public final class FailoverSnapshot {
+final class FailoverSnapshot {
 
+    private final ServiceSnapshot local;
+    private final ServiceFailover choice;
     private final String targetName;
     private final ServiceSnapshot snapshot;
 
@@ -35,12 +37,14 @@ public final class FailoverSnapshot {
 
     FailoverSnapshot(
             ServiceSnapshot local,
+            ServiceFailover choice,
             Function<String, @Nullable ServiceSnapshot> stored,
             @Nullable FailoverSnapshot before,
             long revision) {
-        ServiceFailover choice = local.summary().getFailover();
+        this.local = local;
+        this.choice = choice;
         targetName = storedName(local.name(), choice.getTarget());
-        target = stored.apply(targetName);
+        target = choice.getTarget().isEmpty() ? null : stored.apply(targetName);
         if (before != null && before.target == target && before.targetName.equals(targetName)) {
             renamed = before.renamed;
             remote = before.remote;
@@ -54,9 +58,9 @@ public final class FailoverSnapshot {
             remote.forEach(live -> counts.add(live, 1));
             remoteCounts = counts.summary().build();
         }
-        ServiceSummary.Builder summary = local.summary().toBuilder();
+        ServiceSummary.Builder summary = local.summary().toBuilder().clearFailover();
         List<LiveInstance> instances = local.instances();
-        // Until the leader has chosen again, a target without instances must not make things worse.
+
         if (!remote.isEmpty()) {
             instances = choice.getEvacuation() ? remote : merged(local, remote);
             // A caller that preferred its own zone would overload the few instances that are left there.
@@ -71,12 +75,12 @@ public final class FailoverSnapshot {
     }
 
     /** The name under which the view has a service's target. */
-    public static String storedName(String service, String target) {
+    static String storedName(String service, String target) {
         return Objects.requireNonNullElseGet(RegionNames.standby(target), () -> RegionNames.copy(service, target));
     }
 
     /** The instances of a target that the callers of a service may get. A standby's consent is checked at every change. */
-    public static Stream<LiveInstance> usable(String service, String target, @Nullable ServiceSnapshot state) {
+    static Stream<LiveInstance> usable(String service, String target, @Nullable ServiceSnapshot state) {
         if (state == null
                 || (RegionNames.standby(target) != null
                         && !state.policy().getStandbyForList().contains(service))) {
@@ -124,8 +128,12 @@ public final class FailoverSnapshot {
                 .toList();
     }
 
-    String targetName() {
-        return targetName;
+    /** Whether this is still the snapshot for these inputs. */
+    @SuppressWarnings("ReferenceEquality") // Snapshots are replaced when they change.
+    boolean isFor(ServiceSnapshot now, ServiceFailover chosen, Function<String, @Nullable ServiceSnapshot> stored) {
+        return local == now
+                && choice.equals(chosen)
+                && (choice.getTarget().isEmpty() || target == stored.apply(targetName));
     }
 
     ServiceSnapshot snapshot() {

@@ -228,7 +228,7 @@ final class InstanceRecords {
                 .addAllChecks(states);
         LiveInstance node =
                 nodes == null ? null : nodes.find(InstanceKey.of(Instances.nodeRef(Instances.host(instance))));
-        InstanceState shown = onNode(CheckStates.withoutSecrets(state.build()), node);
+        InstanceState shown = onNode(withBareAddress(CheckStates.withoutSecrets(state.build())), node);
         boolean critical = status == HealthStatus.HEALTH_STATUS_CRITICAL;
         long criticalSince = criticalRevision == 0 ? revision : criticalRevision;
         boolean failed = shown.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL;
@@ -247,6 +247,17 @@ final class InstanceRecords {
     }
 
     /** Clients select instances themselves, and {@code never_well} is what makes all their versions skip one in a protected service. */
+    /** An IPv6 address may be registered in brackets. Clients get it without, because they add their own before the port. */
+    private static InstanceState withBareAddress(InstanceState state) {
+        String address = state.getInstance().getAddress();
+        return address.startsWith("[") && address.endsWith("]")
+                ? state.toBuilder()
+                        .setInstance(
+                                state.getInstance().toBuilder().setAddress(address.substring(1, address.length() - 1)))
+                        .build()
+                : state;
+    }
+
     private static InstanceState asStarting(InstanceState state) {
         InstanceState.Builder marked = state.toBuilder();
         marked.getChecksBuilderList()

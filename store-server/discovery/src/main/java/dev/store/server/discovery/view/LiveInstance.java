@@ -16,6 +16,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -362,7 +363,7 @@ public final class LiveInstance {
         return leaseId == other.leaseId && Arrays.equals(bytes, other.bytes) && details.equals(other.details);
     }
 
-    /** The instance as the one of another service. The consent of a standby does not cover its checks and its registration. */
+    /** The instance as the one of another service. The consent of a standby covers how to reach it, but not its checks and its registration. */
     LiveInstance asStandby(String service, String target) {
         InstanceState own = peek().state();
         Instance instance = own.getInstance().toBuilder()
@@ -370,7 +371,10 @@ public final class LiveInstance {
                 .setNode(target + "/" + key.node())
                 .setHost(Instances.host(own.getInstance()))
                 .clearChecks()
-                .clearAdapterFields()
+                .clearTtlMs()
+                .clearDeregisterAfterMs()
+                .putAllAdapterFields(
+                        own.hasNode() ? Map.of(Instances.CONSUL_NODE_ADDRESS, Instances.nodeAddress(own)) : Map.of())
                 .build();
         InstanceState shown = InstanceState.newBuilder()
                 .setInstance(instance)

@@ -1,16 +1,21 @@
 package dev.store.server.discovery.view;
 
 import com.google.common.collect.HashMultimap;
+import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
 import dev.store.server.discovery.regions.RegionNames;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +42,10 @@ final class RegionalServices {
      */
     private final Map<String, ServiceSnapshot> forCallers = new ConcurrentSkipListMap<>();
 
-    /** For each stored name of a chosen target, the services that fail over to it. */
+    /** Where the callers of each service with failover targets go. */
+    private final Map<String, FailoverRoute> routes = new ConcurrentHashMap<>();
+
+    /** For each stored name of a target, the services whose policy has it. */
     private final SetMultimap<String, String> users = HashMultimap.create();
 
     static NavigableMap<String, ServiceSnapshot> none() {
@@ -77,7 +85,12 @@ final class RegionalServices {
     }
 
     Set<String> failingOver() {
-        return failingOver.keySet();
+        return Maps.filterValues(failingOver, one -> one.snapshot().summary().hasFailover())
+                .keySet();
+    }
+
+    Collection<FailoverRoute> routes() {
+        return routes.values();
     }
 
     /** Null unless the service has failover targets. */
@@ -92,34 +105,61 @@ final class RegionalServices {
                 failingOver.values().stream().map(FailoverSnapshot::snapshot));
     }
 
-    /** The services that fail over to a local service or to a copy. */
+    /** The services that can fail over to a local service or to a copy. */
     Set<String> users(String storedName) {
         return users.isEmpty() ? Set.of() : users.get(storedName);
     }
 
     /**
-     * Rebuilds what the callers of a service get, and returns the snapshot that this replaces, if the service failed over.
+     * Rebuilds what the callers of a service get, and returns whether that has changed.
      *
+     * @param choose decides from the local service and the previous route
      * @param revision that of the change; 0 during a load
+     * @param replaced gets a snapshot that only callers had, and that is replaced now
      */
-    @Nullable
-    ServiceSnapshot refresh(String service, Function<String, @Nullable ServiceSnapshot> stored, long revision) {
+    @SuppressWarnings("ReferenceEquality") // Snapshots are replaced when they change.
+    boolean refresh(
+            String service,
+            Function<String, @Nullable ServiceSnapshot> stored,
+            BiFunction<ServiceSnapshot, @Nullable FailoverRoute, FailoverRoute> choose,
+            long revision,
+            Consumer<ServiceSnapshot> replaced) {
         ServiceSnapshot local = stored.apply(service);
+        FailoverRoute route = local == null || local.policy().getFailoverCount() == 0
+                ? null
+                : choose.apply(local, routes.get(service));
+        setRoute(service, route);
         FailoverSnapshot before = failingOver.get(service);
+        if (local != null && route != null && before != null && before.isFor(local, route.current(), stored)) {
+            return false;
+        }
+        // Callers that return without a change of the local service need a newer revision than it has.
+        FailoverSnapshot after = local != null
+                        && route != null
+                        && (!route.current().getTarget().isEmpty()
+                                || local.summary().hasFailover()
+                                || (before != null && local.lastChange() < revision))
+                ? new FailoverSnapshot(local, route.current(), stored, before, revision)
+                : null;
+        failingOver.compute(service, (_, _) -> after);
+        ServiceSnapshot shown = after != null ? after.snapshot() : route == null ? null : local;
+        ServiceSnapshot old = shown == null ? forCallers.remove(service) : forCallers.put(service, shown);
         if (before != null) {
-            users.remove(before.targetName(), service);
             before.snapshot().evict();
+            replaced.accept(before.snapshot());
         }
-        if (local != null && local.summary().hasFailover()) {
-            FailoverSnapshot after = new FailoverSnapshot(local, stored, before, revision);
-            users.put(after.targetName(), service);
-            failingOver.put(service, after);
-            forCallers.put(service, after.snapshot());
-        } else {
-            failingOver.remove(service);
-            forCallers.compute(
-                    service, (name, old) -> local == null || local.policy().getFailoverCount() == 0 ? null : local);
+        return old != shown;
+    }
+
+    private void setRoute(String service, @Nullable FailoverRoute route) {
+        FailoverRoute before = route == null ? routes.remove(service) : routes.put(service, route);
+        if (!targets(before).equals(targets(route))) {
+            targets(before).forEach(target -> users.remove(FailoverSnapshot.storedName(service, target), service));
+            targets(route).forEach(target -> users.put(FailoverSnapshot.storedName(service, target), service));
         }
-        return before == null ? null : before.snapshot();
+    }
+
+    private static List<String> targets(@Nullable FailoverRoute route) {
+        return route == null ? List.of() : route.local().getPolicy().getFailoverList();
     }
 }

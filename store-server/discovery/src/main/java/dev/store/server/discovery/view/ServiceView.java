@@ -9,6 +9,7 @@ import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.server.discovery.directory.Instances;
 import dev.store.server.discovery.directory.ServiceDirectory;
+import dev.store.server.discovery.regions.ImportId;
 import dev.store.server.discovery.regions.RegionNames;
 import dev.store.server.discovery.request.InstanceKey;
 import dev.store.server.kernel.metrics.MetricsCollector;
@@ -16,6 +17,7 @@ import dev.store.server.kernel.records.RecordChange;
 import dev.store.server.kernel.records.RecordView;
 import dev.store.server.kernel.records.ViewMemory;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.HashMap;
@@ -38,7 +40,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ServiceView implements RecordView {
     private static final Set<RecordKind> KINDS = EnumSet.of(
-            RecordKind.INSTANCE, RecordKind.HEARTBEAT, RecordKind.CHECK, RecordKind.SERVICE, RecordKind.OVERRIDE);
+            RecordKind.INSTANCE,
+            RecordKind.HEARTBEAT,
+            RecordKind.CHECK,
+            RecordKind.SERVICE,
+            RecordKind.OVERRIDE,
+            RecordKind.REGION_SYNC,
+            RecordKind.EVACUATION);
 
     /**
      * When the memory budget is exhausted, a registration may still grow by this much, for example for a longer
@@ -58,6 +66,7 @@ public final class ServiceView implements RecordView {
 
     private volatile OverrideTable overrides = new OverrideTable();
     private OverrideTable loadingOverrides = overrides;
+    private RegionStates regions = new RegionStates();
     private Map<String, Map<String, ServiceRecords>> records = new HashMap<>();
     private Map<String, Map<String, ServiceRecords>> loading = new HashMap<>();
     private volatile Map<String, PublishedServices> published = new ConcurrentHashMap<>();
@@ -109,6 +118,12 @@ public final class ServiceView implements RecordView {
     public Set<String> withFailover(String namespace) {
         PublishedServices visible = published.get(namespace);
         return visible == null ? Set.of() : visible.regional.withFailover();
+    }
+
+    /** A live view of where the callers of the services with failover targets go. */
+    public Collection<FailoverRoute> routes(String namespace) {
+        PublishedServices visible = published.get(namespace);
+        return visible == null ? List.of() : visible.regional.routes();
     }
 
     /** A live view of the names of the services that fail over. */
@@ -279,6 +294,7 @@ public final class ServiceView implements RecordView {
         clearCache();
         history.clear();
         loadingOverrides = new OverrideTable();
+        regions = new RegionStates();
         loading = new HashMap<>();
     }
 
@@ -286,6 +302,8 @@ public final class ServiceView implements RecordView {
     public void load(String namespace, RecordKind kind, ByteString key, KeyRecord present) {
         if (kind == RecordKind.OVERRIDE) {
             loadingOverrides.apply(namespace, key, present);
+        } else if (RegionStates.KINDS.contains(kind)) {
+            regions.apply(namespace, kind, key, present);
         } else {
             records(loading, namespace, key).apply(kind, key, present, present.modRevision(), 0);
         }
@@ -313,7 +331,7 @@ public final class ServiceView implements RecordView {
                             snapshot.instances().forEach(live -> visible.index.replace(null, live));
                         }
                     });
-            visible.services.keySet().forEach(name -> visible.regional.refresh(name, visible::stored, 0));
+            visible.services.keySet().forEach(name -> refreshFailover(namespace, visible, name, 0));
             fresh.put(namespace, visible);
         });
         memory.setHeldBytes(heldBytes + overrides.sizeBytes());
@@ -325,9 +343,15 @@ public final class ServiceView implements RecordView {
     @Override
     public void apply(long revision, List<RecordChange> changes) {
         Map<String, List<RecordChange>> byNamespace = new HashMap<>();
+        Set<String> rerouted = new HashSet<>();
         for (RecordChange change : changes) {
             if (change.kind() == RecordKind.OVERRIDE) {
                 overrides.apply(change.namespace(), change.key(), change.current());
+                continue;
+            } else if (RegionStates.KINDS.contains(change.kind())) {
+                if (regions.apply(change.namespace(), change.kind(), change.key(), change.current())) {
+                    rerouted.addAll(change.kind() == RecordKind.EVACUATION ? namespaces() : Set.of(change.namespace()));
+                }
                 continue;
             }
             ServiceRecords service = records(records, change.namespace(), change.key());
@@ -338,11 +362,15 @@ public final class ServiceView implements RecordView {
                     .computeIfAbsent(change.namespace(), name -> new ArrayList<>())
                     .add(change);
         }
-        byNamespace.forEach((namespace, some) -> publish(namespace, some, revision));
+        rerouted.stream()
+                .filter(namespace -> !withFailover(namespace).isEmpty())
+                .forEach(namespace -> byNamespace.putIfAbsent(namespace, List.of()));
+        byNamespace.forEach((namespace, some) -> publish(namespace, some, rerouted.contains(namespace), revision));
         memory.setHeldBytes(heldBytes + overrides.sizeBytes());
     }
 
-    private void publish(String namespace, List<RecordChange> changes, long revision) {
+    /** @param rerouted whether the state of a region has changed, so that any service may fail over or return */
+    private void publish(String namespace, List<RecordChange> changes, boolean rerouted, long revision) {
         PublishedServices visible = published.computeIfAbsent(namespace, key -> new PublishedServices(absentRevision));
         // Each changed service, with those of its instances whose definition or node has changed.
         Map<String, Set<InstanceKey>> changed = new LinkedHashMap<>();
@@ -369,7 +397,15 @@ public final class ServiceView implements RecordView {
                 publish(namespace, visible, service, keys, revision);
             }
         });
-        Set<String> affected = refreshFailovers(namespace, visible, changed.keySet(), revision);
+        Set<String> affected = new LinkedHashSet<>(changed.keySet());
+        Set<String> routed = new LinkedHashSet<>(rerouted ? visible.regional.withFailover() : Set.of());
+        routed.addAll(affected);
+        affected.forEach(name -> routed.addAll(visible.regional.users(name)));
+        for (String name : routed) {
+            if (!RegionNames.isCopy(name) && refreshFailover(namespace, visible, name, revision)) {
+                affected.add(name);
+            }
+        }
         visible.revision = revision;
         if (visible.isEmpty()) {
             absentRevision = revision;
@@ -379,18 +415,19 @@ public final class ServiceView implements RecordView {
         listeners.forEach(listener -> listener.changed(namespace, affected));
     }
 
-    /** Returns the changed names, and the services that fail over to one of them. */
-    private Set<String> refreshFailovers(
-            String namespace, PublishedServices visible, Set<String> changed, long revision) {
-        Set<String> affected = new LinkedHashSet<>(changed);
-        changed.forEach(name -> affected.addAll(visible.regional.users(name)));
-        for (String name : affected) {
-            ServiceSnapshot replaced = visible.regional.refresh(name, visible::stored, revision);
-            if (replaced != null) {
-                history.add(namespace, replaced.version(), 0);
-            }
-        }
-        return affected;
+    /** Returns whether the callers of a service get another snapshot. */
+    private boolean refreshFailover(String namespace, PublishedServices visible, String name, long revision) {
+        return visible.regional.refresh(
+                name,
+                visible::stored,
+                (local, before) -> FailoverChoice.route(
+                        local,
+                        before,
+                        visible::stored,
+                        region -> regions.isTrusted(new ImportId(namespace, region)),
+                        regions.isEvacuated()),
+                revision,
+                replaced -> history.add(namespace, replaced.version(), 0));
     }
 
     private void publish(

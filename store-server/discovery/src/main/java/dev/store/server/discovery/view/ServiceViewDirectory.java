@@ -16,18 +16,28 @@ import org.jspecify.annotations.Nullable;
 /**
  * Exposes the service view to other modules.
  *
- * @param failsOver whether it shows the services as their callers get them
  */
-public record ServiceViewDirectory(ServiceView view, boolean failsOver) implements ServiceDirectory {
+public record ServiceViewDirectory(ServiceView view, Purpose purpose) implements ServiceDirectory {
+    /** What a read is for. */
+    public enum Purpose {
+        LOCAL,
+        CALLS,
+        INVENTORY
+    }
 
     /** The local services. */
     public ServiceViewDirectory(ServiceView view) {
-        this(view, false);
+        this(view, Purpose.LOCAL);
     }
 
     @Override
     public ServiceDirectory forCallers() {
-        return new ServiceViewDirectory(view, true);
+        return new ServiceViewDirectory(view, Purpose.CALLS);
+    }
+
+    @Override
+    public ServiceDirectory inventory() {
+        return new ServiceViewDirectory(view, Purpose.INVENTORY);
     }
 
     @Override
@@ -47,8 +57,19 @@ public record ServiceViewDirectory(ServiceView view, boolean failsOver) implemen
 
     @Override
     public @Nullable ResolvedService service(String namespace, String name) {
-        ServiceSnapshot service = failsOver ? view.forCallers(namespace, name) : view.service(namespace, name);
-        return service == null || name.equals(Instances.NODES) ? null : service.known();
+        ServiceSnapshot service =
+                purpose == Purpose.LOCAL ? view.service(namespace, name) : view.forCallers(namespace, name);
+        if (service == null || name.equals(Instances.NODES)) {
+            return null;
+        }
+        ServiceSnapshot local =
+                purpose == Purpose.INVENTORY && service.summary().getFailover().getEvacuation()
+                        ? view.service(namespace, name)
+                        : null;
+        // The revision of the callers' snapshot never falls when the read switches between the two.
+        return local != null && local.hasServing() && !local.isProtected()
+                ? local.known().at(service.lastChange())
+                : service.known();
     }
 
     @Override
@@ -107,7 +128,7 @@ public record ServiceViewDirectory(ServiceView view, boolean failsOver) implemen
 
     @Override
     public Set<String> populated(String namespace) {
-        return failsOver
+        return purpose != Purpose.LOCAL
                 ? Sets.union(view.populated(namespace), view.failingOver(namespace))
                 : view.populated(namespace);
     }

@@ -1,16 +1,7 @@
 package dev.store.server.discovery.check;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.util.stream.Stream;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpServer;
 import dev.store.api.v1.Check;
@@ -41,15 +32,24 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Tests single probes of active checks against servers on loopback. */
 @Timeout(120)
@@ -154,50 +154,74 @@ class CheckProberTest {
     }
 
     @ParameterizedTest
-@CsvSource(delimiter = '>', value = {"/status?parts=db|queue > /status?parts=db%7Cqueue", "all parts > /a%7Cb/all%20parts", "/x[1]?full=100%#top > /x%5B1%5D?full=100%25", "/Ã¤ > /%C3%A4", "http://localhost/up > /up", "//10.0.0.7/up > /up"})
-void aLocationOnTheSameHostIsFollowedAsServersWriteIt(String location, String path) throws HttpTarget.Refused {
-HttpTarget first = new HttpTarget("pay.internal", 80, false, HttpCheck.newBuilder().setPath("/a|b/c").build());
+    @CsvSource(
+            delimiter = '>',
+            value = {
+                "/status?parts=db|queue > /status?parts=db%7Cqueue",
+                "all parts > /a%7Cb/all%20parts",
+                "/x[1]?full=100%#top > /x%5B1%5D?full=100%25",
+                "/Ã¤ > /%C3%A4",
+                "http://localhost/up > /up",
+                "//10.0.0.7/up > /up"
+            })
+    void aLocationOnTheSameHostIsFollowedAsServersWriteIt(String location, String path) throws HttpTarget.Refused {
+        HttpTarget first = new HttpTarget(
+                "pay.internal",
+                80,
+                false,
+                HttpCheck.newBuilder().setPath("/a|b/c").build());
 
-HttpTarget next = first.follow(new HttpProbe.Redirect(302, location), List.of("10.0.0.7"));
+        HttpTarget next = first.follow(new HttpProbe.Redirect(302, location), List.of("10.0.0.7"));
 
-assertThat(next.authority() + next.request().getPath()).isEqualTo("pay.internal:80" + path);
-}
+        assertThat(next.authority() + next.request().getPath()).isEqualTo("pay.internal:80" + path);
+    }
 
-static Stream<String> looseResponses() {
-return Stream.of("HTTP/1.1 200 OK\nContent-Length: 2\n\nok", "HTTP/1.0 200\r\n\r\nok", "HTTP/1.1 200 OK\r\nSet-Cookie: " + "a".repeat(100_000) + "\r\n\r\nok",
-"HTTP/1.1 200 OK\r\nContent-Length: 2\r\nContent-Length: 2\r\n\r\nok", "HTTP/1.1 200 OK\r\nContent-Length: 9\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n",
-"HTTP/1.1 200 OK\r\nX-Folded: a\r\n b\r\nX Spaced: c\r\n\r\nok", "HTTP/1.1 100 Continue\n\nHTTP/1.1 200 OK\n\nok");
-}
+    static Stream<String> looseResponses() {
+        return Stream.of(
+                "HTTP/1.1 200 OK\nContent-Length: 2\n\nok",
+                "HTTP/1.0 200\r\n\r\nok",
+                "HTTP/1.1 200 OK\r\nSet-Cookie: " + "a".repeat(100_000) + "\r\n\r\nok",
+                "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nContent-Length: 2\r\n\r\nok",
+                "HTTP/1.1 200 OK\r\nContent-Length: 9\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nok\r\n0\r\n\r\n",
+                "HTTP/1.1 200 OK\r\nX-Folded: a\r\n b\r\nX Spaced: c\r\n\r\nok",
+                "HTTP/1.1 100 Continue\n\nHTTP/1.1 200 OK\n\nok");
+    }
 
-@ParameterizedTest(name = "{index}")
-@MethodSource("looseResponses")
-void aResponseThatConsulAcceptsPasses(String response) throws Exception {
-try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-ExecutorService thread = Executors.newVirtualThreadPerTaskExecutor()) {
-Future<?> served = thread.submit(() -> {
-try (Socket client = server.accept()) {
-client.getOutputStream().write(response.getBytes(StandardCharsets.ISO_8859_1));
-client.shutdownOutput();
-return client.getInputStream().readAllBytes();
-}
-});
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("looseResponses")
+    void aResponseThatConsulAcceptsPasses(String response) throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                ExecutorService thread = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<?> served = thread.submit(() -> {
+                try (Socket client = server.accept()) {
+                    client.getOutputStream().write(response.getBytes(StandardCharsets.ISO_8859_1));
+                    client.shutdownOutput();
+                    return client.getInputStream().readAllBytes();
+                }
+            });
 
-assertThat(probe(server.getLocalPort(), Check.newBuilder().setHttp(HttpCheck.getDefaultInstance())).output()).isEqualTo("HTTP 200: ok");
-served.get();
-}
-}
+            assertThat(probe(server.getLocalPort(), Check.newBuilder().setHttp(HttpCheck.getDefaultInstance()))
+                            .output())
+                    .isEqualTo("HTTP 200: ok");
+            served.get();
+        }
+    }
 
-@Test
+    @Test
     void anyLocationLeadsToTheSameHostOrNowhere() {
         HttpTarget first = new HttpTarget("::1", 80, false, HttpCheck.getDefaultInstance());
-        assertThatThrownBy(() -> first.follow(new HttpProbe.Redirect(302, "//[::11111111111.]"), List.of())).hasMessage("it is no HTTP URL");
+        assertThatThrownBy(() -> first.follow(new HttpProbe.Redirect(302, "//[::11111111111.]"), List.of()))
+                .hasMessage("it is no HTTP URL");
         Fuzz.damage(List.of("https://[::1]:8443/a?b#c", "../ä/./b?c=d", "//[::1]/", "?a", "mailto:a"), location -> {
             // A header arrives as bytes, so it cannot hold half of a surrogate pair.
             String header = new String(location.getBytes(StandardCharsets.UTF_8), StandardCharsets.UTF_8);
-            try { HttpTarget next = first.follow(new HttpProbe.Redirect(302, header), List.of());
+            try {
+                HttpTarget next = first.follow(new HttpProbe.Redirect(302, header), List.of());
                 assertThat(next.host()).isEqualTo("::1");
                 assertThat(next.request().getPath()).matches("/[!-~]*");
-            } catch (HttpTarget.Refused e) { assertThat(e).hasMessageMatching("it is no HTTP URL|a check connects only.*"); }
+            } catch (HttpTarget.Refused e) {
+                assertThat(e).hasMessageMatching("it is no HTTP URL|a check connects only.*");
+            }
         });
     }
 }

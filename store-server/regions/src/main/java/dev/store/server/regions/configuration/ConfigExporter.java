@@ -1,6 +1,8 @@
 package dev.store.server.regions.configuration;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.Sets;
+import com.google.common.graph.Traverser;
 import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigOrigin;
@@ -14,9 +16,10 @@ import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.v1.ConfigRecord;
+import dev.store.server.configuration.content.reference.ReferenceGraph;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.EntryState;
-import dev.store.server.configuration.model.EntryVersion;
+import dev.store.server.configuration.model.Reference;
 import dev.store.server.configuration.model.names.ConfigRequests;
 import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.configuration.release.ConfigContext;
@@ -24,11 +27,13 @@ import dev.store.server.configuration.release.StoredRules;
 import dev.store.server.regions.copy.CopiedData;
 import dev.store.server.regions.copy.WentBack;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Function;
 
 /** Sends the changes of the selected groups to another region. A round has the differences to one revision. */
@@ -76,10 +81,9 @@ final class ConfigExporter implements CopiedData.Exporter {
                 }
                 EntryName name = ConfigRequests.entryOrGroup(caller.namespace(), parts[0], parts[1]);
                 EntryState state = copy.getSchema() ? null : context.view().entry(name);
-                EntryVersion newest = state == null ? null : state.newest();
-                if (newest != null
-                        && newest.entry().getRevision() == copy.getVersion()
-                        && newest.entry().getPublishedAtMs() != copy.getPublishedAtMs()) {
+                if (!copy.getSchema()
+                        && copy.getVersion() != 0
+                        && hasLost(new ConfigKeyspaceReader(view), name, copy)) {
                     throw WentBack.error(region);
                 }
                 if (copy.getSchema() ? context.view().schema(name) != null : state != null) {
@@ -92,18 +96,41 @@ final class ConfigExporter implements CopiedData.Exporter {
         }
     }
 
+    /**
+     * Whether this history lacks a version that it once gave to the copy. Revisions alone cannot show that, because a source on an old
+     * disk uses them again. An entry that it does not have at all is merely {@linkplain #missing absent}.
+     */
+    private static boolean hasLost(ConfigKeyspaceReader stored, EntryName name, KnownCopy copy) {
+        long number = stored.find(name).map(ConfigRecord::getNewestVersion).orElse(0L);
+        ConfigEntry newest = stored.findVersion(name, number).orElse(null);
+        if (newest == null) {
+            return false;
+        }
+        // A copy of release 0.4.0 sends no number.
+        ConfigEntry same = newest.getRevision() == copy.getVersion()
+                ? newest
+                : stored.findVersion(name, copy.getNumber()).orElse(null);
+        return newest.getRevision() < copy.getVersion()
+                || number < copy.getNumber()
+                || (same != null
+                        && (same.getRevision() != copy.getVersion()
+                                || same.getPublishedAtMs() != copy.getPublishedAtMs()));
+    }
+
     @Override
     public boolean compare() {
         long changedAt = context.view().groupRevisions().lastChange(caller.namespace(), selection.getGroupsList());
         if (changedAt == comparedAt) {
             return false;
         }
+        long reached = context.records().reached();
         GroupStates now = GroupStates.of(context.view(), caller.namespace(), selection.getGroupsList());
         if (now.promoting()) {
             return false;
         }
         comparedAt = changedAt;
-        forget(entries, now.entries(), this::missing);
+        long revision = Math.max(reached, now.changedAt());
+        List<EntryName> changed = new ArrayList<>();
         forget(schemas, now.schemas(), name -> schema(name, ConfigSchema.getDefaultInstance()));
         now.entries().forEach((name, entry) -> {
             long known = Objects.requireNonNullElse(entries.put(name, entry.getRevision()), 0L);
@@ -111,15 +138,31 @@ final class ConfigExporter implements CopiedData.Exporter {
                 throw WentBack.error(region);
             }
             if (known != entry.getRevision()) {
-                queue.add(version(name, entry));
+                changed.add(name);
             }
         });
+        try (KeyspaceView view = replica.view()) {
+            targetsFirst(changed, context.references().graph(view))
+                    .forEach(name -> queue.add(
+                            version(name, Objects.requireNonNull(now.entries().get(name)), revision)));
+        }
+        forget(entries, now.entries(), this::missing);
         now.schemas().forEach((name, schema) -> {
             if (!Objects.equals(schemas.put(name, GroupStates.checksum(schema)), GroupStates.checksum(schema))) {
                 queue.add(schema(name, schema));
             }
         });
         return !queue.isEmpty();
+    }
+
+    /** Orders entries so that each follows those that it refers to. The copy writes a large round in parts, and each must resolve. */
+    private static Set<EntryName> targetsFirst(List<EntryName> changed, ReferenceGraph graph) {
+        Set<EntryName> all = Set.copyOf(changed);
+        Traverser<EntryName> targets = Traverser.forGraph(name -> graph.knownReferences(name).stream()
+                .map(Reference::target)
+                .filter(all::contains)
+                .toList());
+        return all.size() < 2 ? all : ImmutableSet.copyOf(targets.depthFirstPostOrder(changed));
     }
 
     private void forget(Map<EntryName, Long> sent, Map<EntryName, ?> present, Function<EntryName, Difference> removal) {
@@ -129,7 +172,8 @@ final class ConfigExporter implements CopiedData.Exporter {
         }
     }
 
-    private Difference version(EntryName name, ConfigEntry newest) {
+    /** @param revision that of the round. The retention can remove the version before a slow link has carried it. */
+    private Difference version(EntryName name, ConfigEntry newest, long revision) {
         long number = newest.getVersion();
         if (newest.getSecret() && !selection.getSecretGroupsList().contains(name.group())) {
             return (response, view) -> add(
@@ -140,7 +184,13 @@ final class ConfigExporter implements CopiedData.Exporter {
                             .build());
         }
         return (response, view) -> {
-            ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
+            ConfigKeyspaceReader now = new ConfigKeyspaceReader(view);
+            ConfigKeyspaceReader then = new ConfigKeyspaceReader(view, revision);
+            // The plain history of an entry ends when it becomes secret.
+            ConfigKeyspaceReader stored =
+                    now.findVersion(name, number).isPresent() || (!newest.getSecret() && then.hasBecomeSecret(name))
+                            ? now
+                            : then;
             return add(
                     response,
                     exported(context.secrets().reveal(caller, METHOD, stored, name, stored.version(name, number))));

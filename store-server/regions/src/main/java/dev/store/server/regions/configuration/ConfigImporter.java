@@ -91,18 +91,29 @@ final class ConfigImporter implements CopiedData.Importer {
     public List<KnownCopy> known() {
         GroupStates local =
                 GroupStates.of(context.view(), namespace, fence.selection().getGroupsList());
-        List<KnownCopy> known = new ArrayList<>();
+        // What an earlier stream has brought is not sent again, except schemas and what is missing there.
+        Map<EntryName, ConfigOrigin> origins = new TreeMap<>();
         local.entries()
-                .forEach((name, entry) -> known.add(KnownCopy.newBuilder()
-                        .setName(name.toString())
-                        .setPublishedAtMs(entry.getOrigin().getPublishedAtMs())
-                        .setVersion(
-                                fence.isAccepted(name.group())
-                                        ? 0
-                                        : entry.getOrigin().getRevision())
-                        .build()));
-        known.addAll(local.knownSchemas());
+                .forEach((name, entry) -> origins.put(
+                        name, fence.isAccepted(name.group()) ? ConfigOrigin.getDefaultInstance() : entry.getOrigin()));
+        entries.values().removeIf(ConfigEntry::getDeleted);
+        entries.forEach((name, entry) -> origins.put(name, entry.getOrigin()));
+        schemas.clear();
+        kept.clear();
+        changed = true;
+        List<KnownCopy> known = new ArrayList<>(local.knownSchemas());
+        origins.forEach((name, origin) -> known.add(KnownCopy.newBuilder()
+                .setName(name.toString())
+                .setVersion(origin.getRevision())
+                .setNumber(origin.getVersion())
+                .setPublishedAtMs(origin.getPublishedAtMs())
+                .build()));
         return known;
+    }
+
+    @Override
+    public boolean outlastsStream() {
+        return true;
     }
 
     @Override
@@ -127,7 +138,7 @@ final class ConfigImporter implements CopiedData.Importer {
         }
         reviewedGroups.addAll(response.getReviewedGroupsList());
         if (response.getMore() && pendingBytes() > MAX_PENDING_BYTES) {
-            release();
+            releasePart();
         }
         if (!held.isEmpty() && pendingBytes() > 2 * MAX_PENDING_BYTES) {
             throw new StoreException(ErrorCode.LINK_FAILED, held);
@@ -174,6 +185,21 @@ final class ConfigImporter implements CopiedData.Importer {
             release();
         }
         return held;
+    }
+
+    /** Frees memory during a round. Deletions wait for its end, because the new versions of their users may not have arrived. */
+    private void releasePart() {
+        Map<EntryName, ConfigEntry> deletions = new TreeMap<>(Maps.filterValues(entries, ConfigEntry::getDeleted));
+        // A staged release must be tried as a whole. Its home has held it in memory too.
+        if (trials.stages(entries) == null) {
+            entries.keySet().removeAll(deletions.keySet());
+            try {
+                release();
+            } finally {
+                entries.putAll(deletions);
+                changed = true;
+            }
+        }
     }
 
     /** Tries all groups together first, and then those that no publication ties to a held one. */

@@ -16,19 +16,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The newest versions and the schemas of some groups at one revision. Canary versions are not among them, so they never leave their region.
  *
  * @param promoting whether they have only a part of a staged release, because its promotion takes several transactions
+ * @param changedAt the revision of the last change of any configuration
  */
-record GroupStates(Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSchema> schemas, boolean promoting) {
+record GroupStates(
+        Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSchema> schemas, boolean promoting, long changedAt) {
 
     static GroupStates of(ConfigView view, String namespace, Collection<String> groups) {
         Map<EntryName, ConfigEntry> entries = new LinkedHashMap<>();
         Map<EntryName, ConfigSchema> schemas = new LinkedHashMap<>();
         AtomicBoolean promoting = new AtomicBoolean();
+        AtomicLong changedAt = new AtomicLong();
         view.withStableState(at -> {
+            changedAt.set(at);
             promoting.set(view.releases().in(namespace).stream()
                     .map(StagedRelease::value)
                     .anyMatch(release -> release.getState() == ConfigRelease.State.STATE_PROMOTING
@@ -46,7 +51,7 @@ record GroupStates(Map<EntryName, ConfigEntry> entries, Map<EntryName, ConfigSch
                 view.schemasFrom(start).headMap(end).forEach((name, schema) -> schemas.put(name, schema.toProto()));
             }
         });
-        return new GroupStates(entries, schemas, promoting.get());
+        return new GroupStates(entries, schemas, promoting.get(), changedAt.get());
     }
 
     List<KnownCopy> knownSchemas() {

@@ -57,11 +57,16 @@ public interface CopiedData {
         default void noteReleases(String region, Map<Long, ConfigRegionRelease> reports) {}
     }
 
-    /** Applies the responses of one stream. One thread at a time uses it. After an exception, it must be replaced. */
+    /** Applies the responses of a stream. One thread at a time uses it. After an exception, it must be replaced. */
     interface Importer {
 
-        /** What the copy has, from its stored records. */
+        /** What the copy has. Each stream begins with this call. */
         List<KnownCopy> known();
+
+        /** Whether it can go on with another stream, so that an interruption loses nothing of a round. */
+        default boolean outlastsStream() {
+            return false;
+        }
 
         void apply(RegionExportResponse response);
 

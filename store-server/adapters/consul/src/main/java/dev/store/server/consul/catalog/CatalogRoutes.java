@@ -76,8 +76,8 @@ public final class CatalogRoutes {
         boolean connect = route.endsWith("/connect");
         boolean passing = route.startsWith("health") && request.params().isTrue("passing");
         List<String> tags = request.params().values("tag");
-        InstanceListCache.CacheKey cacheKey =
-                new InstanceListCache.CacheKey(route, request.namedDatacenter(), request.namespace(), service, passing);
+        InstanceListCache.CacheKey cacheKey = new InstanceListCache.CacheKey(
+                route, request.namedDatacenter(), request.namespace(), service, passing, request.takesInventory());
         BlockingQueries.Query query =
                 (read, known) -> ServiceReads.one(request, read, service).thenCompose(found -> {
                     ConsulResponse response = list(

@@ -35,7 +35,8 @@ final class InstanceListCache {
      *
      * @param route the route, because each route has its own format
      */
-    record CacheKey(String route, String datacenter, String namespace, String service, boolean passing) {}
+    record CacheKey(
+            String route, String datacenter, String namespace, String service, boolean passing, boolean inventory) {}
 
     private record CachedList(long change, HttpData json) {
         int size() {

@@ -11,6 +11,7 @@ import dev.store.server.consul.protocol.ConsulJson;
 import dev.store.server.consul.protocol.ConsulQueryParams;
 import dev.store.server.consul.protocol.PercentDecoder;
 import dev.store.server.discovery.directory.ServiceDirectory;
+import dev.store.server.discovery.regions.ImportId;
 import dev.store.server.kernel.http.AdapterCalls;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -88,10 +89,16 @@ public record ConsulRequest(
                 : "";
     }
 
-    /** Whether this is the request by which a caller finds the instances of a service, so that it follows a failover. */
+    /** Whether this is a request by which a caller finds services or their instances, so that it follows a failover. */
     boolean failsOver() {
-        return context.path().startsWith("/v1/health/service/")
+        return context.path().equals("/v1/catalog/services")
+                || context.path().startsWith("/v1/health/service/")
                 || context.path().startsWith("/v1/health/connect/");
+    }
+
+    /** Whether the read waits for changes of all instances, passing or not, as Prometheus does for its targets. */
+    public boolean takesInventory() {
+        return params.has("wait") && !params.isTrue("passing");
     }
 
     /** The services that a read of this request shows. */
@@ -99,7 +106,22 @@ public record ConsulRequest(
         if (!remoteRegion().isEmpty()) {
             return backend.services().ofRegion(remoteRegion());
         }
-        return failsOver() ? backend.services().forCallers() : backend.services();
+        if (!failsOver()) {
+            return backend.services();
+        }
+        return takesInventory()
+                ? backend.services().inventory()
+                : backend.services().forCallers();
+    }
+
+    /** The region to name in a read of one service. A linked region has no instances of a service that is not imported from it. */
+    String sourceOf(String service) {
+        String region = remoteRegion();
+        return !region.isEmpty()
+                        && backend.regions()
+                                .importsService(new ImportId(ConsulBackend.namespace(this), region), service)
+                ? region
+                : "";
     }
 
     public String datacenter() {

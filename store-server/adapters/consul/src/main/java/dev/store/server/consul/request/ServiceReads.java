@@ -168,7 +168,7 @@ public final class ServiceReads {
     /** Reads only the revision of a service's last change, without its instances. */
     public static CompletableFuture<Result> lastChange(ConsulRequest request, ReadOptions read, String service) {
         ResolveRequest storeRequest = ServiceDirectory.probe(request.namespace(), service)
-                .setFromRegion(request.remoteRegion())
+                .setFromRegion(request.sourceOf(service))
                 .setRead(read)
                 .build();
         return request.callWithoutDeadline(DiscoveryGrpc.getResolveMethod(), storeRequest)
@@ -299,7 +299,7 @@ public final class ServiceReads {
         WatchServicesRequest storeRequest = WatchServicesRequest.newBuilder()
                 .setNamespace(request.namespace())
                 .setService(name)
-                .setFromRegion(mayHaveExpired ? request.remoteRegion() : "")
+                .setFromRegion(mayHaveExpired ? request.sourceOf(name) : "")
                 .setLocalOnly(!request.failsOver())
                 .build();
         return (index, changed) -> watch(request, storeRequest, changed, message -> {

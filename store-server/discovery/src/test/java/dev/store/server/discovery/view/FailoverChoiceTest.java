@@ -1,4 +1,4 @@
-package dev.store.server.discovery.failover;
+package dev.store.server.discovery.view;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,8 +18,6 @@ class FailoverChoiceTest {
             a stale copy beats nothing       | 0 | false | false | us:DOUBTFUL         | '' | us
             a chosen copy may become stale   | 0 | true  | false | us:DOUBTFUL         | us | us
             healthy ones beat a stale copy   | 1 | true  | false | us:DOUBTFUL         | us | ''
-            a new leader keeps the choice    | 1 | true  | false | us:UNKNOWN          | us | us
-            a new leader waits for its proof | 1 | true  | false | us:UNKNOWN          | '' | ''
             an evacuation                    | 2 | true  | true  | us:GOOD             | '' | us
             two evacuated regions            | 2 | true  | true  | us:DOUBTFUL         | us | ''
             no evacuation to a standby       | 2 | true  | true  | service:b:GOOD      | '' | ''

@@ -1,0 +1,176 @@
+package dev.store.server.regions;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.store.api.v1.EvacuateRequest;
+import dev.store.api.v1.ServicePolicy;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.SimpleResolver;
+import org.xbill.DNS.Type;
+
+/** Crosses the ways to register a failover target, the states of the local instance and the ways to read. No read waits for the failover. */
+@Tag("slow")
+class EveryReadTest extends TwoRegions {
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+    private static final Pattern ADDRESS = Pattern.compile("10\\.[12]\\.0\\.1");
+    private static final String LOCAL = "10.1.0.1";
+    private static final String TARGET = "10.2.0.1";
+
+    enum Way {
+        PERSISTENT,
+        HEARTBEAT,
+        CONSUL,
+        EUREKA
+    }
+
+    enum State {
+        HEALTHY,
+        DRAINED,
+        FAILED,
+        REMOVED,
+        EVACUATED
+    }
+
+    private final AtomicInteger services = new AtomicInteger();
+
+    static Stream<Arguments> cases() {
+        return Stream.of(Way.values())
+                .flatMap(way -> Stream.of(State.values())
+                        .flatMap(state -> Stream.of(false, true).map(standby -> Arguments.of(way, state, standby))));
+    }
+
+    @ParameterizedTest(name = "{0}, {1}, standby: {2}")
+    @MethodSource("cases")
+    void everyReadHasTheSameInstanceAsSoonAsTheLocalOneHasChanged(Way way, State state, boolean standby)
+            throws Exception {
+        useNamespace("default");
+        String service = "pay" + services.incrementAndGet();
+        eu.register(service, "1", LOCAL);
+        if (standby) {
+            register(eu, way, service + "-lite");
+            eu.policy(service + "-lite", ServicePolicy.newBuilder().addStandbyFor(service));
+        } else {
+            register(us, way, service);
+            eu.importFrom(us, Region.services(service));
+        }
+        eu.policy(service, ServicePolicy.newBuilder().addFailover(standby ? "service:" + service + "-lite" : "us"));
+        try {
+            enter(state, service);
+
+            String called = state == State.HEALTHY || (state == State.EVACUATED && standby) ? LOCAL : TARGET;
+            assertThat(eu.addresses(eu.query(service))).as("Resolve").containsExactly(called);
+            assertThat(addresses(dns(service))).as("DNS").containsExactly(called);
+            assertThat(addresses(get("/v1/health/service/" + service + "?passing", "")))
+                    .as("Consul")
+                    .containsExactly(called);
+            assertThat(get("/v1/catalog/services", "")).contains('"' + service + '"');
+            assertThat(get("/eureka/apps/" + service, ""))
+                    .contains(called)
+                    .doesNotContain("-lite</vipAddress", "-lite</secureVipAddress", "availability-zone");
+            assertThat(get("/eureka/vips/" + service, "")).contains(called);
+            if (way == Way.CONSUL && called.equals(TARGET)) {
+                assertThat(addresses(get("/v1/health/connect/" + service + "?passing", "")))
+                        .containsExactly(TARGET);
+            }
+            if (state == State.EVACUATED) {
+                assertThat(addresses(get("/v1/health/service/" + service + "?wait=1s", "")))
+                        .as("an inventory")
+                        .containsExactly(LOCAL);
+                assertThat(get("/eureka/apps", "Prometheus/3.0")
+                                .replaceFirst(
+                                        "(?s).*<name>" + service.toUpperCase(Locale.ROOT) + "<(.*?)</application>.*",
+                                        "$1"))
+                        .contains(LOCAL)
+                        .doesNotContain(TARGET);
+            }
+        } finally {
+            eu.regions().evacuate(EvacuateRequest.getDefaultInstance());
+        }
+    }
+
+    private void register(Region region, Way way, String service) throws Exception {
+        switch (way) {
+            case PERSISTENT -> region.register(service, "1", TARGET);
+            case HEARTBEAT ->
+                region.register(
+                        Region.instance(service, "1", TARGET).clearChecks().setTtlMs(600_000));
+            case CONSUL ->
+                send(request(region, "/v1/agent/service/register")
+                        .PUT(HttpRequest.BodyPublishers.ofString("""
+                    {"Name": "%s", "Address": "%s", "Port": 80, "Connect": {"Native": true}, "Check": {"TTL": "10m", "Status": "passing"}}
+                    """.formatted(service, TARGET))));
+            case EUREKA ->
+                send(request(region, "/eureka/apps/" + service)
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(
+                                """
+                    {"instance": {"instanceId": "1", "app": "%1$s", "vipAddress": "%1$s", "secureVipAddress": "%1$s", "hostName": "%2$s",
+                      "ipAddr": "%2$s", "status": "UP", "port": {"$": 80, "@enabled": "true"}, "leaseInfo": {"durationInSecs": 600},
+                      "dataCenterInfo": %3$s}}
+                    """.formatted(service, TARGET, region == us ? """
+                    {"name": "Amazon", "metadata": {"instance-id": "1", "availability-zone": "us-east-1a"}}""" : "{\"name\": \"MyOwn\"}"))));
+        }
+    }
+
+    private void enter(State state, String service) {
+        switch (state) {
+            case HEALTHY -> {}
+            case DRAINED -> eu.register(Region.instance(service, "1", LOCAL).setDraining(true));
+            case FAILED -> eu.report(service, "1", false);
+            case REMOVED -> eu.deregister(service, "1");
+            case EVACUATED ->
+                eu.regions()
+                        .evacuate(
+                                EvacuateRequest.newBuilder().setEvacuated(true).build());
+        }
+    }
+
+    private static List<String> addresses(String response) {
+        return ADDRESS.matcher(response)
+                .results()
+                .map(MatchResult::group)
+                .distinct()
+                .toList();
+    }
+
+    private static HttpRequest.Builder request(Region region, String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + region.port() + path));
+    }
+
+    private String get(String path, String userAgent) throws Exception {
+        return send(request(eu, path).header("User-Agent", userAgent));
+    }
+
+    private static String send(HttpRequest.Builder request) throws Exception {
+        HttpResponse<String> response = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isBetween(200, 204);
+        return response.body();
+    }
+
+    private String dns(String service) throws IOException {
+        return new SimpleResolver(new InetSocketAddress(
+                        InetAddress.getLoopbackAddress(), eu.cluster.node(0).dnsPort()))
+                .send(Message.newQuery(org.xbill.DNS.Record.newRecord(
+                        Name.fromString(service + ".service.consul."), Type.A, DClass.IN)))
+                .toString();
+    }
+}
