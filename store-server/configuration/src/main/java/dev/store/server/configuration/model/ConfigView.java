@@ -242,22 +242,7 @@ public final class ConfigView implements RecordView {
         for (EntryName name : touched) {
             EntryState after =
                     current.releases.withRule(changed(at, name, entries.get(name), grays.get(name), versions));
-            EntryState before = current.entries.get(name);
-            EntryState stored = current.contents.replace(before, after);
-            if (after.isLive()) {
-                current.entries.put(name, stored);
-            } else {
-                current.entries.remove(name);
-            }
-            if (after.canaryRecord() == null) {
-                current.canaries.remove(name);
-            } else {
-                current.canaries.add(name);
-            }
-
-            references.changed(after);
-            // Count the state as stored, which may be without its content.
-            memory.replaced(before, current.entries.get(name));
+            store(after);
             states.add(after);
         }
         revision = at;
@@ -266,7 +251,18 @@ public final class ConfigView implements RecordView {
         }
     }
 
-    private EntryState changed(
+    private void store(EntryState after) {
+EntryName name = after.name();
+EntryState before = current.entries.get(name);
+EntryState stored = current.contents.replace(before, after);
+if (after.isLive()) { current.entries.put(name, stored); } else { current.entries.remove(name); }
+if (after.canaryRecord() == null) { current.canaries.remove(name); } else { current.canaries.add(name); }
+references.changed(after);
+// Count the state as stored, which may be without its content.
+memory.replaced(before, current.entries.get(name));
+}
+
+private EntryState changed(
             long at,
             EntryName name,
             @Nullable RecordChange entry,

@@ -246,7 +246,7 @@ final class InstanceRecords {
         return unchanged != null && unchanged.hasSameRecords(built) ? unchanged : built;
     }
 
-    /** Clients select instances themselves, and {@code never_well} is what makes all their versions skip one in a protected service. */
+    
     /** An IPv6 address may be registered in brackets. Clients get it without, because they add their own before the port. */
     private static InstanceState withBareAddress(InstanceState state) {
         String address = state.getInstance().getAddress();
@@ -258,7 +258,8 @@ final class InstanceRecords {
                 : state;
     }
 
-    private static InstanceState asStarting(InstanceState state) {
+    /** Clients select instances themselves, and {@code never_well} is what makes all their versions skip one in a protected service. */
+private static InstanceState asStarting(InstanceState state) {
         InstanceState.Builder marked = state.toBuilder();
         marked.getChecksBuilderList()
                 .forEach(check -> check.setNeverWell(check.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL));

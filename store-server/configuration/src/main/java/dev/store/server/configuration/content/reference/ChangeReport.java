@@ -1,5 +1,6 @@
 package dev.store.server.configuration.content.reference;
 
+import java.util.NavigableMap;
 import static dev.store.server.configuration.content.reference.ReferenceCheck.UNREADABLE;
 import static dev.store.server.configuration.content.reference.ReferenceCheck.UNRESOLVED;
 
@@ -44,7 +45,7 @@ public final class ChangeReport {
     private final StoredContents stored;
     private final AccessTable access;
     private final Viewer viewer;
-    private final SortedMap<EntryName, ConfigEntry> proposed;
+    private final NavigableMap<EntryName, ConfigEntry> proposed;
 
     /** The groups that get a new version of an entry. */
     private final Set<EntryName> filledGroups;
@@ -390,7 +391,7 @@ public final class ChangeReport {
         while (!open.isEmpty()) {
             for (Reference reference : state.references(state.content(open.remove()))) {
                 EntryName target = reference.target();
-                if (!reference.isPattern() && seen.add(target) && state.lookUp(target) instanceof Use use) {
+                Use use = !reference.isPattern() && seen.add(target) ? state.lookUp(target) : null; if (use != null) {
                     if (use.secret()) {
                         return Optional.of(target);
                     }
