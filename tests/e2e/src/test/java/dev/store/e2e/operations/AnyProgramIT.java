@@ -164,7 +164,7 @@ class AnyProgramIT {
     @Test
     void commandsOnOneHostDifferAndARegisteredOneHasItsInstancesName() {
         launch(
-                "service,register,web,127.0.0.1:80,--node,host,--ttl,30s,--,bin/store,exec,--entry,app/main,--,sh,program");
+                "service,register,web,127.0.0.1:80,--node,host,--ttl,30s,--," + Distribution.find().command() + ",exec,--entry,app/main,--,sh,program");
         launch("render,--entry,app/main,--to,one");
         launch("render,--entry,app/main,--to,two");
         Supplier<List<String>> ids = () -> config.receipts("app/main").join().subscribers().stream()
@@ -375,7 +375,7 @@ class AnyProgramIT {
         assertThat(again.waitFor()).isEqualTo(42);
         startCanary("app/main", settings("untested"));
         assertThat(promote("app/main --wait 0s").output())
-                .contains("nothing was promoted; no subscriber runs version 4");
+                .contains("nothing was promoted; version 4 has not passed", "no subscriber runs the version");
     }
 
     @Test
