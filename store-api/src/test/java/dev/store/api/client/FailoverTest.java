@@ -162,7 +162,10 @@ class FailoverTest {
         try (StoreClient single = StoreClient.connect(one.endpoint()).timeout(Duration.ofSeconds(2))) {
             StoreException error = failure(single.kv().get("a"));
 
-            assertThat(error).hasMessageMatching(one.endpoint() + " did not respond within [0-9.]+ s");
+            // On a busy machine, the client can give up its first attempt before the deadline.
+            assertThat(error)
+                    .hasMessageMatching(
+                            one.endpoint() + " did not respond within [0-9.]+ s( \\(after \\d attempts\\))?");
             assertThat(error.toString()).contains(": DEADLINE_EXCEEDED: " + one.endpoint());
         }
     }
