@@ -5,7 +5,8 @@ import { FORMATS, typeOf } from "../entry.js";
 /** @typedef {import("./plan.js").Draft} Draft */
 
 export const MANIFEST = "manifest.json";
-const ENTRY_FIELDS = "file group name type description labels secret encoding version sha256 text_type guessed_type".split(" ");
+const ENTRY_FIELDS =
+    "file group name type description labels secret encoding version sha256 text_type guessed_type".split(" ");
 const ALIASES = new Map(Object.entries({ yml: "yaml", txt: "text", env: "dotenv" }));
 
 /** @param {string} problem */
