@@ -163,8 +163,8 @@ class AnyProgramIT {
 
     @Test
     void commandsOnOneHostDifferAndARegisteredOneHasItsInstancesName() {
-        launch(
-                "service,register,web,127.0.0.1:80,--node,host,--ttl,30s,--," + Distribution.find().command() + ",exec,--entry,app/main,--,sh,program");
+        launch("service,register,web,127.0.0.1:80,--node,host,--ttl,30s,--,"
+                + Distribution.find().command() + ",exec,--entry,app/main,--,sh,program");
         launch("render,--entry,app/main,--to,one");
         launch("render,--entry,app/main,--to,two");
         Supplier<List<String>> ids = () -> config.receipts("app/main").join().subscribers().stream()

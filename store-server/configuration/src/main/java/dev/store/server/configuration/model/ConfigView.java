@@ -252,17 +252,25 @@ public final class ConfigView implements RecordView {
     }
 
     private void store(EntryState after) {
-EntryName name = after.name();
-EntryState before = current.entries.get(name);
-EntryState stored = current.contents.replace(before, after);
-if (after.isLive()) { current.entries.put(name, stored); } else { current.entries.remove(name); }
-if (after.canaryRecord() == null) { current.canaries.remove(name); } else { current.canaries.add(name); }
-references.changed(after);
-// Count the state as stored, which may be without its content.
-memory.replaced(before, current.entries.get(name));
-}
+        EntryName name = after.name();
+        EntryState before = current.entries.get(name);
+        EntryState stored = current.contents.replace(before, after);
+        if (after.isLive()) {
+            current.entries.put(name, stored);
+        } else {
+            current.entries.remove(name);
+        }
+        if (after.canaryRecord() == null) {
+            current.canaries.remove(name);
+        } else {
+            current.canaries.add(name);
+        }
+        references.changed(after);
+        // Count the state as stored, which may be without its content.
+        memory.replaced(before, current.entries.get(name));
+    }
 
-private EntryState changed(
+    private EntryState changed(
             long at,
             EntryName name,
             @Nullable RecordChange entry,

@@ -246,7 +246,6 @@ final class InstanceRecords {
         return unchanged != null && unchanged.hasSameRecords(built) ? unchanged : built;
     }
 
-    
     /** An IPv6 address may be registered in brackets. Clients get it without, because they add their own before the port. */
     private static InstanceState withBareAddress(InstanceState state) {
         String address = state.getInstance().getAddress();
@@ -259,7 +258,7 @@ final class InstanceRecords {
     }
 
     /** Clients select instances themselves, and {@code never_well} is what makes all their versions skip one in a protected service. */
-private static InstanceState asStarting(InstanceState state) {
+    private static InstanceState asStarting(InstanceState state) {
         InstanceState.Builder marked = state.toBuilder();
         marked.getChecksBuilderList()
                 .forEach(check -> check.setNeverWell(check.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL));

@@ -1,6 +1,5 @@
 package dev.store.server.configuration.content.reference;
 
-import java.util.NavigableMap;
 import static dev.store.server.configuration.content.reference.ReferenceCheck.UNREADABLE;
 import static dev.store.server.configuration.content.reference.ReferenceCheck.UNRESOLVED;
 
@@ -24,10 +23,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -391,7 +390,8 @@ public final class ChangeReport {
         while (!open.isEmpty()) {
             for (Reference reference : state.references(state.content(open.remove()))) {
                 EntryName target = reference.target();
-                Use use = !reference.isPattern() && seen.add(target) ? state.lookUp(target) : null; if (use != null) {
+                Use use = !reference.isPattern() && seen.add(target) ? state.lookUp(target) : null;
+                if (use != null) {
                     if (use.secret()) {
                         return Optional.of(target);
                     }
