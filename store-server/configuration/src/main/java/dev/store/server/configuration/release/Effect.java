@@ -70,7 +70,7 @@ public sealed interface Effect {
     /** A retention policy; null removes it. */
     record Retention(EntryName name, @Nullable ConfigPolicyRecord policy) implements Effect {}
 
-    /** @param withSchema false in a copied group, whose schemas belong to its home */
+    /** Removes a deleted entry with its history, and with its schema unless that belongs to the home of a copied group. */
     record Purged(StoredHead head, boolean withSchema) implements Effect {
         @Override
         public EntryName name() {
