@@ -45,7 +45,7 @@ final class StageSelection {
     private static final Comparator<Candidate> PREFERRED = Comparator.comparing(
                     (Candidate one) -> !one.state.getReady())
             .thenComparing(one -> one.state.getHealth() != ConfigHealth.CONFIG_HEALTH_HEALTHY)
-            .thenComparing(one -> -one.entries.cardinality())
+            .thenComparingInt(one -> -one.entries.cardinality())
             .thenComparing(one -> one.state.getId());
 
     private final List<Candidate> candidates;
