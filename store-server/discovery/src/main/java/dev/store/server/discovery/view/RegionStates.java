@@ -34,7 +34,11 @@ final class RegionStates {
             return true;
         }
         ImportId id = new ImportId(namespace, RecordKey.parts(key, 1).getFirst());
-        if (!key.equals(id.syncKey(ImportId.Part.SERVICES))) { return false; } boolean good = row != null && isGood(id, row); return good ? trusted.add(id) : trusted.remove(id);
+        if (!key.equals(id.syncKey(ImportId.Part.SERVICES))) {
+            return false;
+        }
+        boolean good = row != null && isGood(id, row);
+        return good ? trusted.add(id) : trusted.remove(id);
     }
 
     private static boolean isGood(ImportId id, KeyRecord row) {
