@@ -158,14 +158,13 @@ class FailoverTest {
 
     @Test
     void aTimeoutHasAReadableMessage() {
-        one.always(FakeMember.Fault.HANG, ErrorCode.INTERNAL);
         try (StoreClient single = StoreClient.connect(one.endpoint()).timeout(Duration.ofSeconds(2))) {
+            // On a busy machine, a call that must connect first can take a second attempt.
+            var _ = single.timeout(Duration.ofSeconds(30)).kv().get("a").join();
+            one.always(FakeMember.Fault.HANG, ErrorCode.INTERNAL);
             StoreException error = failure(single.kv().get("a"));
 
-            // On a busy machine, the client can give up its first attempt before the deadline.
-            assertThat(error)
-                    .hasMessageMatching(
-                            one.endpoint() + " did not respond within [0-9.]+ s( \\(after \\d attempts\\))?");
+            assertThat(error).hasMessageMatching(one.endpoint() + " did not respond within [0-9.]+ s");
             assertThat(error.toString()).contains(": DEADLINE_EXCEEDED: " + one.endpoint());
         }
     }
