@@ -3,6 +3,7 @@ package store
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"google.golang.org/grpc/balancer"
 	"google.golang.org/grpc/connectivity"
@@ -16,9 +17,10 @@ func init() { balancer.Register(balancerBuilder{}) }
 
 // addressGroup is a share of a channel's calls, and the addresses that divide it.
 type addressGroup struct {
-	weight  int
-	weights map[string]int // By address.
-	empty   error          // The error of a call if there is no address.
+	weight    int
+	tiers     []map[string]int // The weights by address. A tier gets calls while all connections before it have failed.
+	slowStart time.Duration
+	empty     error // The error of a call if there is no address.
 }
 
 // groupsKey is the attribute of a resolver's state that holds a *[]addressGroup.
@@ -32,7 +34,7 @@ func (balancerBuilder) Build(channel balancer.ClientConn, _ balancer.BuildOption
 	return &groupBalancer{channel: channel, backends: map[string]*subchannel{}}
 }
 
-// groupBalancer connects to all addresses. A call first chooses a group, and then one of its ready addresses, so a
+// groupBalancer connects to the addresses that get calls. A call first chooses a group, and then one of its ready addresses, so a
 // failing group never passes its calls on to another. gRPC serializes all calls of its methods and listeners.
 type groupBalancer struct {
 	channel  balancer.ClientConn
@@ -42,23 +44,25 @@ type groupBalancer struct {
 
 type subchannel struct {
 	conn    balancer.SubConn
-	ready   bool
-	failure error // Set from a failure until the connection is ready again, so that no call waits for it forever.
+	ready   *backend // Nil unless the connection is ready.
+	idle    bool     // Whether it waits for a request to connect.
+	failure error    // Set from a failure until the connection is ready again, so that no call waits for it forever.
 }
 
 func (b *groupBalancer) UpdateClientConnState(update balancer.ClientConnState) error {
-	all := addressGroup{weights: map[string]int{}, empty: errors.New("the resolver has no addresses")}
+	weights := map[string]int{}
+	all := addressGroup{tiers: []map[string]int{weights}, slowStart: defaultSlowStart, empty: errors.New("the resolver has no addresses")}
 	for _, address := range update.ResolverState.Addresses {
-		all.weights[address.Addr] = 1
+		weights[address.Addr] = 1
 		if b.backends[address.Addr] == nil {
-			if err := b.connect(address); err != nil {
+			if err := b.add(address); err != nil {
 				return err
 			}
 		}
 	}
-	for address, backend := range b.backends {
-		if all.weights[address] == 0 {
-			backend.conn.Shutdown()
+	for address, sub := range b.backends {
+		if weights[address] == 0 {
+			sub.conn.Shutdown()
 			delete(b.backends, address)
 		}
 	}
@@ -70,28 +74,26 @@ func (b *groupBalancer) UpdateClientConnState(update balancer.ClientConnState) e
 	return nil
 }
 
-func (b *groupBalancer) connect(address resolver.Address) (err error) {
-	backend := &subchannel{}
+func (b *groupBalancer) add(address resolver.Address) (err error) {
+	sub := &subchannel{idle: true}
 	listener := func(state balancer.SubConnState) {
-		if b.backends[address.Addr] != backend {
+		if b.backends[address.Addr] != sub {
 			return
 		}
-		switch backend.ready = state.ConnectivityState == connectivity.Ready; state.ConnectivityState {
+		sub.ready, sub.idle = nil, state.ConnectivityState == connectivity.Idle
+		switch state.ConnectivityState {
 		case connectivity.Ready:
-			backend.failure = nil
+			sub.ready, sub.failure = newBackend(), nil
 		case connectivity.TransientFailure:
-			backend.failure = fmt.Errorf("last connection error: %v", state.ConnectionError)
-		case connectivity.Idle:
-			backend.conn.Connect()
+			sub.failure = fmt.Errorf("last connection error: %v", state.ConnectionError)
 		}
 		b.updatePicker()
 	}
 	// Health checks run only if the application's service config asks for them.
 	//lint:ignore SA1019 The notice is about several addresses, and there is no other way to connect.
-	backend.conn, err = b.channel.NewSubConn([]resolver.Address{address}, balancer.NewSubConnOptions{HealthCheckEnabled: true, StateListener: listener})
+	sub.conn, err = b.channel.NewSubConn([]resolver.Address{address}, balancer.NewSubConnOptions{HealthCheckEnabled: true, StateListener: listener})
 	if err == nil {
-		b.backends[address.Addr] = backend
-		backend.conn.Connect()
+		b.backends[address.Addr] = sub
 	}
 	return err
 }
@@ -99,26 +101,45 @@ func (b *groupBalancer) connect(address resolver.Address) (err error) {
 func (b *groupBalancer) updatePicker() {
 	state := connectivity.TransientFailure
 	groups := mapSlice(b.groups, func(group addressGroup) readyGroup {
-		result := readyGroup{weight: group.weight, otherwise: group.empty}
-		var ready []readyConn
-		for address, weight := range group.weights {
-			switch backend := b.backends[address]; {
-			case backend == nil:
-			case backend.ready:
-				ready, state = append(ready, readyConn{backend.conn, weight}), connectivity.Ready
-			case backend.failure == nil:
-				if result.otherwise = balancer.ErrNoSubConnAvailable; state != connectivity.Ready {
-					state = connectivity.Connecting
-				}
-			case result.otherwise != balancer.ErrNoSubConnAvailable:
-				result.otherwise = backend.failure
-			}
+		result := b.connect(group)
+		if len(result.ready.items) > 0 {
+			state = connectivity.Ready
+		} else if result.otherwise == balancer.ErrNoSubConnAvailable && state != connectivity.Ready {
+			state = connectivity.Connecting
 		}
-		result.ready = newWeighted(ready, func(c readyConn) int { return c.weight })
 		return result
 	})
 	picker := groupPicker{newWeighted(groups, func(g readyGroup) int { return g.weight })}
 	b.channel.UpdateState(balancer.State{ConnectivityState: state, Picker: picker})
+}
+
+// connect connects to the tiers of a group up to the first that has not failed, and returns the ready connections of that one.
+func (b *groupBalancer) connect(group addressGroup) readyGroup {
+	result := readyGroup{weight: group.weight, otherwise: group.empty}
+	var ready []candidate[balancer.SubConn]
+	for _, tier := range group.tiers {
+		for address, weight := range tier {
+			switch sub := b.backends[address]; {
+			case sub == nil:
+				continue
+			case sub.ready != nil:
+				ready = append(ready, candidate[balancer.SubConn]{sub.ready, sub.conn, weight})
+			case sub.failure == nil:
+				result.otherwise = balancer.ErrNoSubConnAvailable
+			case result.otherwise != balancer.ErrNoSubConnAvailable:
+				result.otherwise = sub.failure
+			}
+			if sub := b.backends[address]; sub.idle {
+				sub.idle = false
+				sub.conn.Connect()
+			}
+		}
+		if len(ready) > 0 || result.otherwise == balancer.ErrNoSubConnAvailable {
+			break
+		}
+	}
+	result.ready = newCandidates(ready, group.slowStart)
+	return result
 }
 
 // ResolverError keeps the addresses that the channel has.
@@ -135,14 +156,9 @@ func (b *groupBalancer) ExitIdle() {}
 
 func (b *groupBalancer) Close() {}
 
-type readyConn struct {
-	conn   balancer.SubConn
-	weight int
-}
-
 type readyGroup struct {
 	weight    int
-	ready     *weighted[readyConn]
+	ready     candidates[balancer.SubConn]
 	otherwise error
 }
 
@@ -150,8 +166,8 @@ type groupPicker struct{ groups *weighted[readyGroup] }
 
 func (p groupPicker) Pick(balancer.PickInfo) (balancer.PickResult, error) {
 	group, _ := p.groups.pick()
-	if ready, ok := group.ready.pick(); ok {
-		return balancer.PickResult{SubConn: ready.conn}, nil
+	if ready, ok := group.ready.choose(uptime(), func(*backend) bool { return false }); ok {
+		return balancer.PickResult{SubConn: ready.item}, nil
 	}
 	return balancer.PickResult{}, group.otherwise
 }

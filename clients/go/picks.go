@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"slices"
+	"time"
 
 	pb "store.dev/store/storev1"
 )
@@ -37,14 +38,30 @@ func (c callerSettings) withDefaults() callerSettings {
 
 // serviceView is what an application sees of a service. Immutable, except for the positions of its picks.
 type serviceView struct {
-	usable  []Instance
-	targets *weighted[pickTarget]
+	usable   []Instance
+	targets  *weighted[pickTarget]
+	backends map[backendKey]*backend
 }
 
 // pickTarget is a target of a route, with the instances that get its share of the picks.
 type pickTarget struct {
 	*pb.TrafficTarget
-	instances *weighted[Instance]
+	// The nearest instances, those of all zones, and the reserve of the failover targets. A tier gets picks while all
+	// instances before it are avoided.
+	tiers []candidates[Instance]
+}
+
+// choose returns an instance other than those to which a call could not connect, if there is one.
+func (t pickTarget) choose(refused []*backend) (one candidate[Instance], ok bool) {
+	now := uptime()
+	for _, evenAvoided := range [...]bool{false, true} {
+		for _, tier := range t.tiers {
+			if one, ok = tier.choose(now, func(b *backend) bool { return slices.Contains(refused, b) || !evenAvoided && b.avoided(now) }); ok {
+				return one, true
+			}
+		}
+	}
+	return one, false
 }
 
 func (t pickTarget) name() string {
@@ -87,15 +104,17 @@ func routeTargets(service string, policy *pb.TrafficPolicy) (targets []*pb.Traff
 }
 
 // newServiceView applies a policy, which may be nil. A target whose service is not in states gets no share.
-func newServiceView(service string, policy *pb.TrafficPolicy, states map[string]*serviceState, from locality) *serviceView {
+func newServiceView(service string, policy *pb.TrafficPolicy, states map[string]*serviceState, from locality, before *serviceView) *serviceView {
+	backends := keepBackends(states, cmp.Or(before, &serviceView{}).backends)
 	targets := slices.DeleteFunc(routeTargets(service, policy), func(t *pb.TrafficTarget) bool { return states[t.Service] == nil })
 	if len(targets) == 0 {
 		targets = []*pb.TrafficTarget{{Service: service}}
 	}
-	picks := mapSlice(targets, func(t *pb.TrafficTarget) pickTarget { return states[t.Service].pickTarget(t, policy, from) })
+	picks := mapSlice(targets, func(t *pb.TrafficTarget) pickTarget { return states[t.Service].pickTarget(t, policy, from, backends) })
 	return &serviceView{
-		usable:  mapSlice(states[service].usable(nil), func(s *pb.InstanceState) Instance { return toInstance(s.Instance) }),
-		targets: newWeighted(picks, func(t pickTarget) int { return int(t.GetWeight()) }),
+		usable:   mapSlice(states[service].usable(nil, false), func(s *pb.InstanceState) Instance { return toInstance(s.Instance) }),
+		targets:  newWeighted(picks, func(t pickTarget) int { return int(t.GetWeight()) }),
+		backends: backends,
 	}
 }
 
@@ -142,13 +161,11 @@ func (s *serviceState) toProto() *pb.WatchServicesResponse {
 	return s.encoded
 }
 
-// usable applies the rules of Discovery.Resolve to a subset, or with nil to the default version. While so many instances
-// are critical that the service is protected, those get traffic too, unless they have never been healthy.
-func (s *serviceState) usable(subset *pb.TrafficSubset) (usable []*pb.InstanceState) {
+// usable applies the rules of Discovery.Resolve to a subset, or with nil to the default version.
+func (s *serviceState) usable(subset *pb.TrafficSubset, reserve bool) (usable []*pb.InstanceState) {
 	subset = cmp.Or(subset, &pb.TrafficSubset{Version: s.summary.GetPolicy().GetDefaultVersion()})
 	for _, state := range s.instances {
-		starting := slices.ContainsFunc(state.Checks, (*pb.CheckState).GetNeverWell)
-		if (isHealthy(state) || s.summary.GetProtected() && !starting) && !state.Instance.Draining && inSubset(state.Instance, subset) {
+		if state.Reserve == reserve && s.getsTraffic(state) && inSubset(state.Instance, subset) {
 			usable = append(usable, state)
 		}
 	}
@@ -156,6 +173,12 @@ func (s *serviceState) usable(subset *pb.TrafficSubset) (usable []*pb.InstanceSt
 		return cmp.Or(cmp.Compare(a.Instance.Node, b.Instance.Node), cmp.Compare(a.Instance.Id, b.Instance.Id))
 	})
 	return usable
+}
+
+// getsTraffic is also true for the critical instances of a protected service, unless they have never been healthy.
+func (s *serviceState) getsTraffic(state *pb.InstanceState) bool {
+	starting := slices.ContainsFunc(state.Checks, (*pb.CheckState).GetNeverWell)
+	return (isHealthy(state) || s.summary.GetProtected() && !starting) && !state.Instance.Draining
 }
 
 func isHealthy(state *pb.InstanceState) bool {
@@ -172,26 +195,38 @@ func inSubset(instance *pb.Instance, subset *pb.TrafficSubset) bool {
 	return !lacksTag && (subset.Version == "" || subset.Version == instance.Version)
 }
 
-func (s *serviceState) pickTarget(target *pb.TrafficTarget, policy *pb.TrafficPolicy, from locality) pickTarget {
-	var usable []*pb.InstanceState
-	if target.Subset == "" {
-		usable = s.usable(nil)
-	} else if at := slices.IndexFunc(policy.Subsets, func(s *pb.TrafficSubset) bool { return s.Name == target.Subset }); at >= 0 {
-		usable = s.usable(policy.Subsets[at])
+func (s *serviceState) pickTarget(target *pb.TrafficTarget, policy *pb.TrafficPolicy, from locality, backends map[backendKey]*backend) pickTarget {
+	balancing := cmp.Or(policy.GetBalancing(), s.summary.GetPolicy().GetBalancing())
+	slowStart := cmp.Or(time.Duration(policy.GetSlowStartMs())*time.Millisecond, defaultSlowStart)
+	usable := s.inTarget(target, policy, false)
+	tiers := [][]*pb.InstanceState{s.nearest(usable, from, policy.GetFailoverZones())}
+	if len(tiers[0]) < len(usable) {
+		tiers = append(tiers, usable)
 	}
-	usable = slices.DeleteFunc(usable, func(state *pb.InstanceState) bool {
+	if len(usable) > 0 {
+		tiers = append(tiers, s.inTarget(target, policy, true))
+	}
+	return pickTarget{target, mapSlice(tiers, func(tier []*pb.InstanceState) candidates[Instance] {
+		return newCandidates(mapSlice(tier, func(state *pb.InstanceState) candidate[Instance] {
+			instance := toInstance(state.Instance)
+			instance.Port = cmp.Or(instance.NamedPorts[target.Port], instance.Port)
+			if balancing == pb.Balancing_BALANCING_ROUND_ROBIN || balancing == pb.Balancing_BALANCING_RANDOM {
+				return candidate[Instance]{backends[keyOf(state.Instance)], instance, 1}
+			}
+			return candidate[Instance]{backends[keyOf(state.Instance)], instance, instance.Weight}
+		}), slowStart)
+	})}
+}
+
+func (s *serviceState) inTarget(target *pb.TrafficTarget, policy *pb.TrafficPolicy, reserve bool) (usable []*pb.InstanceState) {
+	if target.Subset == "" {
+		usable = s.usable(nil, reserve)
+	} else if at := slices.IndexFunc(policy.Subsets, func(s *pb.TrafficSubset) bool { return s.Name == target.Subset }); at >= 0 {
+		usable = s.usable(policy.Subsets[at], reserve)
+	}
+	return slices.DeleteFunc(usable, func(state *pb.InstanceState) bool {
 		return target.Port != "" && !slices.ContainsFunc(state.Instance.Ports, func(p *pb.Port) bool { return p.Name == target.Port })
 	})
-	instances := mapSlice(s.nearest(usable, from, policy.GetFailoverZones()), func(state *pb.InstanceState) Instance {
-		instance := toInstance(state.Instance)
-		instance.Port = cmp.Or(instance.NamedPorts[target.Port], instance.Port)
-		return instance
-	})
-	weight := func(i Instance) int { return i.Weight }
-	if b := cmp.Or(policy.GetBalancing(), s.summary.GetPolicy().GetBalancing()); b == pb.Balancing_BALANCING_ROUND_ROBIN || b == pb.Balancing_BALANCING_RANDOM {
-		weight = func(Instance) int { return 1 }
-	}
-	return pickTarget{target, newWeighted(instances, weight)}
 }
 
 // nearest returns the first of these that has enough healthy instances: the caller's zone, each failover zone, the

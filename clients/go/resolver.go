@@ -125,10 +125,12 @@ func (r *serviceResolver) update(view *serviceView) {
 	state := resolver.State{ServiceConfig: r.config, Attributes: attributes.New(groupsKey{}, &groups)}
 	listed := map[string]bool{}
 	for _, group := range groups {
-		for address := range group.weights {
-			if !listed[address] {
-				listed[address] = true
-				state.Addresses = append(state.Addresses, resolver.Address{Addr: address})
+		for _, tier := range group.tiers {
+			for address := range tier {
+				if !listed[address] {
+					listed[address] = true
+					state.Addresses = append(state.Addresses, resolver.Address{Addr: address})
+				}
 			}
 		}
 	}
@@ -136,19 +138,23 @@ func (r *serviceResolver) update(view *serviceView) {
 }
 
 func (r *serviceResolver) group(target pickTarget) addressGroup {
-	group := addressGroup{
-		weight: int(target.GetWeight()), weights: map[string]int{},
+	return addressGroup{
+		weight: int(target.GetWeight()), slowStart: target.tiers[0].slowStart,
 		empty: fmt.Errorf("service %s has no instance that is healthy, is not draining and has the port", target.name()),
+		tiers: mapSlice(target.tiers, func(tier candidates[Instance]) map[string]int {
+			weights := map[string]int{}
+			for _, one := range tier.items {
+				instance := one.item
+				if r.port != "" {
+					instance.Port = instance.NamedPorts[r.port]
+				} else if target.Port == "" {
+					instance.Port = cmp.Or(instance.NamedPorts["grpc"], instance.Port)
+				}
+				if instance.Port != 0 {
+					weights[instance.HostPort()] += one.weight
+				}
+			}
+			return weights
+		}),
 	}
-	for i, instance := range target.instances.items {
-		if r.port != "" {
-			instance.Port = instance.NamedPorts[r.port]
-		} else if target.Port == "" {
-			instance.Port = cmp.Or(instance.NamedPorts["grpc"], instance.Port)
-		}
-		if instance.Port != 0 {
-			group.weights[instance.HostPort()] += target.instances.weight(i)
-		}
-	}
-	return group
 }

@@ -67,13 +67,37 @@ func (s *Service) Next(ctx context.Context) ([]Instance, error) {
 
 // Pick chooses a target of the traffic policy, and then one of its nearest instances, each in proportion to the weights.
 // The Port of the result is the one that the target names, if it names one. Pick fails with [ErrNoInstances] if the target
-// has no instance. It never blocks.
+// has no instance. It never blocks. Prefer [Service.Call], which also survives a dead instance.
 func (s *Service) Pick() (Instance, error) {
+	_, first, err := s.pick()
+	return first.item, err
+}
+
+func (s *Service) pick() (pickTarget, candidate[Instance], error) {
 	target, _ := s.view.Load().targets.pick()
-	if instance, ok := target.instances.pick(); ok {
-		return instance, nil
+	first, ok := target.choose(nil)
+	if !ok {
+		return target, first, errorf(ErrNoInstances, "service %s has no instance that is healthy and not draining", target.name())
 	}
-	return Instance{}, errorf(ErrNoInstances, "service %s has no instance that is healthy and not draining", target.name())
+	return target, first, nil
+}
+
+// Call calls a function with a picked instance, and returns its error. If that error wraps a failed dial, Call tries another
+// instance until the context ends, and avoids the first for a while. Make one request in the function.
+func (s *Service) Call(ctx context.Context, request func(Instance) error) error {
+	target, current, err := s.pick()
+	var refused []*backend
+	for ok := err == nil; ok && len(refused) < maxRefusals; current, ok = target.choose(refused) {
+		if err = request(current.item); err == nil {
+			current.reachable()
+		}
+		if !isUnsent(err) || ctx.Err() != nil {
+			break
+		}
+		current.unreachable()
+		refused = append(refused, current.backend)
+	}
+	return err
 }
 
 // Context returns a context that ends when the list is no longer updated. context.Cause returns the reason.
@@ -91,7 +115,7 @@ func (s *Service) Close() { s.stream.close() }
 
 // publish replaces the view. The caller holds mu.
 func (s *Service) publish(policy *pb.TrafficPolicy, states map[string]*serviceState) {
-	s.view.Store(newServiceView(s.name, policy, states, s.from))
+	s.view.Store(newServiceView(s.name, policy, states, s.from, s.view.Load()))
 	select {
 	case s.changed <- struct{}{}:
 	default:

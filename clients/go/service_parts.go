@@ -117,6 +117,7 @@ func (p *serviceParts) followInstances(ctx context.Context, name string) error {
 	c := p.stream.client
 	request := &pb.WatchServicesRequest{
 		Namespace: c.namespace, Scope: &pb.WatchServicesRequest_Service{Service: name}, AtLeastRevision: c.revision.Load(),
+		WithReserve: true,
 	}
 	p.mu.Lock()
 	known, state := cmp.Or(p.states[name], newServiceState()), newServiceState()

@@ -28,14 +28,6 @@ func newWeighted[T any](items []T, weight func(T) int) *weighted[T] {
 	return w
 }
 
-// weight returns the weight of the item at an index.
-func (w *weighted[T]) weight(index int) int {
-	if index == 0 {
-		return int(w.sums[0])
-	}
-	return int(w.sums[index] - w.sums[index-1])
-}
-
 func (w *weighted[T]) pick() (item T, ok bool) {
 	if len(w.items) == 0 {
 		return item, false

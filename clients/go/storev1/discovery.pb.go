@@ -1324,7 +1324,9 @@ type InstanceState struct {
 	// True if `instance.draining` is set only because the node is draining.
 	DrainedByNode bool `protobuf:"varint,12,opt,name=drained_by_node,json=drainedByNode,proto3" json:"drained_by_node,omitempty"`
 	// The operator's settings, which `instance` already includes; absent if there are none.
-	Override      *InstanceOverride `protobuf:"bytes,13,opt,name=override,proto3" json:"override,omitempty"`
+	Override *InstanceOverride `protobuf:"bytes,13,opt,name=override,proto3" json:"override,omitempty"`
+	// Only in a watch `with_reserve`: it belongs to a failover target, and gets calls only if no other instance can be reached.
+	Reserve       bool `protobuf:"varint,14,opt,name=reserve,proto3" json:"reserve,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1448,6 +1450,13 @@ func (x *InstanceState) GetOverride() *InstanceOverride {
 		return x.Override
 	}
 	return nil
+}
+
+func (x *InstanceState) GetReserve() bool {
+	if x != nil {
+		return x.Reserve
+	}
+	return false
 }
 
 // The drain and the weight that an operator has set. They take precedence over the instance's own registrations and
@@ -1652,8 +1661,14 @@ type ServiceFailover struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// One of ServicePolicy.failover.
 	Target string `protobuf:"bytes,1,opt,name=target,proto3" json:"target,omitempty"`
-	// The region is evacuated, so callers get none of the local instances.
-	Evacuation    bool `protobuf:"varint,2,opt,name=evacuation,proto3" json:"evacuation,omitempty"`
+	// The region is evacuated, so callers get none of the local instances, except those of a subset that no target has.
+	Evacuation bool `protobuf:"varint,2,opt,name=evacuation,proto3" json:"evacuation,omitempty"`
+	// The subsets of traffic policies that fail over, sorted by name. Each has its own target.
+	Subsets []*SubsetFailover `protobuf:"bytes,3,rep,name=subsets,proto3" json:"subsets,omitempty"`
+	// The service as a whole does not fail over. `target` and `evacuation` are those of the first subset.
+	SubsetsOnly bool `protobuf:"varint,4,opt,name=subsets_only,json=subsetsOnly,proto3" json:"subsets_only,omitempty"`
+	// Why the callers get instances of the targets, for people.
+	Reason        string `protobuf:"bytes,5,opt,name=reason,proto3" json:"reason,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1702,6 +1717,89 @@ func (x *ServiceFailover) GetEvacuation() bool {
 	return false
 }
 
+func (x *ServiceFailover) GetSubsets() []*SubsetFailover {
+	if x != nil {
+		return x.Subsets
+	}
+	return nil
+}
+
+func (x *ServiceFailover) GetSubsetsOnly() bool {
+	if x != nil {
+		return x.SubsetsOnly
+	}
+	return false
+}
+
+func (x *ServiceFailover) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+// Where the calls to one subset of a service are sent.
+type SubsetFailover struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Its name; SUBSET@SERVICE if the policy of another service defines it.
+	Subset        string `protobuf:"bytes,1,opt,name=subset,proto3" json:"subset,omitempty"`
+	Target        string `protobuf:"bytes,2,opt,name=target,proto3" json:"target,omitempty"`
+	Evacuation    bool   `protobuf:"varint,3,opt,name=evacuation,proto3" json:"evacuation,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *SubsetFailover) Reset() {
+	*x = SubsetFailover{}
+	mi := &file_store_v1_discovery_proto_msgTypes[16]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SubsetFailover) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SubsetFailover) ProtoMessage() {}
+
+func (x *SubsetFailover) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_discovery_proto_msgTypes[16]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SubsetFailover.ProtoReflect.Descriptor instead.
+func (*SubsetFailover) Descriptor() ([]byte, []int) {
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{16}
+}
+
+func (x *SubsetFailover) GetSubset() string {
+	if x != nil {
+		return x.Subset
+	}
+	return ""
+}
+
+func (x *SubsetFailover) GetTarget() string {
+	if x != nil {
+		return x.Target
+	}
+	return ""
+}
+
+func (x *SubsetFailover) GetEvacuation() bool {
+	if x != nil {
+		return x.Evacuation
+	}
+	return false
+}
+
 // Outlier ejection: when a caller temporarily stops using an instance whose calls fail. In every field, 0 means the
 // default.
 type OutlierPolicy struct {
@@ -1721,7 +1819,7 @@ type OutlierPolicy struct {
 
 func (x *OutlierPolicy) Reset() {
 	*x = OutlierPolicy{}
-	mi := &file_store_v1_discovery_proto_msgTypes[16]
+	mi := &file_store_v1_discovery_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1733,7 +1831,7 @@ func (x *OutlierPolicy) String() string {
 func (*OutlierPolicy) ProtoMessage() {}
 
 func (x *OutlierPolicy) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[16]
+	mi := &file_store_v1_discovery_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1746,7 +1844,7 @@ func (x *OutlierPolicy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OutlierPolicy.ProtoReflect.Descriptor instead.
 func (*OutlierPolicy) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{16}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *OutlierPolicy) GetConsecutiveFailures() int32 {
@@ -1806,7 +1904,7 @@ type RegisterRequest struct {
 
 func (x *RegisterRequest) Reset() {
 	*x = RegisterRequest{}
-	mi := &file_store_v1_discovery_proto_msgTypes[17]
+	mi := &file_store_v1_discovery_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1818,7 +1916,7 @@ func (x *RegisterRequest) String() string {
 func (*RegisterRequest) ProtoMessage() {}
 
 func (x *RegisterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[17]
+	mi := &file_store_v1_discovery_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1831,7 +1929,7 @@ func (x *RegisterRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterRequest.ProtoReflect.Descriptor instead.
 func (*RegisterRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{17}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *RegisterRequest) GetNamespace() string {
@@ -1913,7 +2011,7 @@ type RegisterResponse struct {
 
 func (x *RegisterResponse) Reset() {
 	*x = RegisterResponse{}
-	mi := &file_store_v1_discovery_proto_msgTypes[18]
+	mi := &file_store_v1_discovery_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1925,7 +2023,7 @@ func (x *RegisterResponse) String() string {
 func (*RegisterResponse) ProtoMessage() {}
 
 func (x *RegisterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[18]
+	mi := &file_store_v1_discovery_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1938,7 +2036,7 @@ func (x *RegisterResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegisterResponse.ProtoReflect.Descriptor instead.
 func (*RegisterResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{18}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *RegisterResponse) GetHeader() *ResponseHeader {
@@ -1982,7 +2080,7 @@ type DeregisterRequest struct {
 
 func (x *DeregisterRequest) Reset() {
 	*x = DeregisterRequest{}
-	mi := &file_store_v1_discovery_proto_msgTypes[19]
+	mi := &file_store_v1_discovery_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1994,7 +2092,7 @@ func (x *DeregisterRequest) String() string {
 func (*DeregisterRequest) ProtoMessage() {}
 
 func (x *DeregisterRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[19]
+	mi := &file_store_v1_discovery_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2007,7 +2105,7 @@ func (x *DeregisterRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeregisterRequest.ProtoReflect.Descriptor instead.
 func (*DeregisterRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{19}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *DeregisterRequest) GetNamespace() string {
@@ -2042,7 +2140,7 @@ type DeregisterResponse struct {
 
 func (x *DeregisterResponse) Reset() {
 	*x = DeregisterResponse{}
-	mi := &file_store_v1_discovery_proto_msgTypes[20]
+	mi := &file_store_v1_discovery_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2054,7 +2152,7 @@ func (x *DeregisterResponse) String() string {
 func (*DeregisterResponse) ProtoMessage() {}
 
 func (x *DeregisterResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[20]
+	mi := &file_store_v1_discovery_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2067,7 +2165,7 @@ func (x *DeregisterResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use DeregisterResponse.ProtoReflect.Descriptor instead.
 func (*DeregisterResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{20}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *DeregisterResponse) GetHeader() *ResponseHeader {
@@ -2114,7 +2212,7 @@ type UpdateInstanceRequest struct {
 
 func (x *UpdateInstanceRequest) Reset() {
 	*x = UpdateInstanceRequest{}
-	mi := &file_store_v1_discovery_proto_msgTypes[21]
+	mi := &file_store_v1_discovery_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2126,7 +2224,7 @@ func (x *UpdateInstanceRequest) String() string {
 func (*UpdateInstanceRequest) ProtoMessage() {}
 
 func (x *UpdateInstanceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[21]
+	mi := &file_store_v1_discovery_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2139,7 +2237,7 @@ func (x *UpdateInstanceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateInstanceRequest.ProtoReflect.Descriptor instead.
 func (*UpdateInstanceRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{21}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *UpdateInstanceRequest) GetNamespace() string {
@@ -2244,7 +2342,7 @@ type UpdateInstanceResponse struct {
 
 func (x *UpdateInstanceResponse) Reset() {
 	*x = UpdateInstanceResponse{}
-	mi := &file_store_v1_discovery_proto_msgTypes[22]
+	mi := &file_store_v1_discovery_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2256,7 +2354,7 @@ func (x *UpdateInstanceResponse) String() string {
 func (*UpdateInstanceResponse) ProtoMessage() {}
 
 func (x *UpdateInstanceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[22]
+	mi := &file_store_v1_discovery_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2269,7 +2367,7 @@ func (x *UpdateInstanceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateInstanceResponse.ProtoReflect.Descriptor instead.
 func (*UpdateInstanceResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{22}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *UpdateInstanceResponse) GetHeader() *ResponseHeader {
@@ -2298,7 +2396,7 @@ type HeartbeatRequest struct {
 
 func (x *HeartbeatRequest) Reset() {
 	*x = HeartbeatRequest{}
-	mi := &file_store_v1_discovery_proto_msgTypes[23]
+	mi := &file_store_v1_discovery_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2310,7 +2408,7 @@ func (x *HeartbeatRequest) String() string {
 func (*HeartbeatRequest) ProtoMessage() {}
 
 func (x *HeartbeatRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[23]
+	mi := &file_store_v1_discovery_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2323,7 +2421,7 @@ func (x *HeartbeatRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeartbeatRequest.ProtoReflect.Descriptor instead.
 func (*HeartbeatRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{23}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *HeartbeatRequest) GetNamespace() string {
@@ -2351,7 +2449,7 @@ type HeartbeatResponse struct {
 
 func (x *HeartbeatResponse) Reset() {
 	*x = HeartbeatResponse{}
-	mi := &file_store_v1_discovery_proto_msgTypes[24]
+	mi := &file_store_v1_discovery_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2363,7 +2461,7 @@ func (x *HeartbeatResponse) String() string {
 func (*HeartbeatResponse) ProtoMessage() {}
 
 func (x *HeartbeatResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[24]
+	mi := &file_store_v1_discovery_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2376,7 +2474,7 @@ func (x *HeartbeatResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeartbeatResponse.ProtoReflect.Descriptor instead.
 func (*HeartbeatResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{24}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *HeartbeatResponse) GetHeader() *ResponseHeader {
@@ -2411,7 +2509,7 @@ type UpdateCheckRequest struct {
 
 func (x *UpdateCheckRequest) Reset() {
 	*x = UpdateCheckRequest{}
-	mi := &file_store_v1_discovery_proto_msgTypes[25]
+	mi := &file_store_v1_discovery_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2423,7 +2521,7 @@ func (x *UpdateCheckRequest) String() string {
 func (*UpdateCheckRequest) ProtoMessage() {}
 
 func (x *UpdateCheckRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[25]
+	mi := &file_store_v1_discovery_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2436,7 +2534,7 @@ func (x *UpdateCheckRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateCheckRequest.ProtoReflect.Descriptor instead.
 func (*UpdateCheckRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{25}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *UpdateCheckRequest) GetNamespace() string {
@@ -2492,7 +2590,7 @@ type UpdateCheckResponse struct {
 
 func (x *UpdateCheckResponse) Reset() {
 	*x = UpdateCheckResponse{}
-	mi := &file_store_v1_discovery_proto_msgTypes[26]
+	mi := &file_store_v1_discovery_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2504,7 +2602,7 @@ func (x *UpdateCheckResponse) String() string {
 func (*UpdateCheckResponse) ProtoMessage() {}
 
 func (x *UpdateCheckResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[26]
+	mi := &file_store_v1_discovery_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2517,7 +2615,7 @@ func (x *UpdateCheckResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use UpdateCheckResponse.ProtoReflect.Descriptor instead.
 func (*UpdateCheckResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{26}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *UpdateCheckResponse) GetHeader() *ResponseHeader {
@@ -2549,7 +2647,7 @@ type SetPolicyRequest struct {
 
 func (x *SetPolicyRequest) Reset() {
 	*x = SetPolicyRequest{}
-	mi := &file_store_v1_discovery_proto_msgTypes[27]
+	mi := &file_store_v1_discovery_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2561,7 +2659,7 @@ func (x *SetPolicyRequest) String() string {
 func (*SetPolicyRequest) ProtoMessage() {}
 
 func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[27]
+	mi := &file_store_v1_discovery_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2574,7 +2672,7 @@ func (x *SetPolicyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyRequest.ProtoReflect.Descriptor instead.
 func (*SetPolicyRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{27}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *SetPolicyRequest) GetNamespace() string {
@@ -2616,7 +2714,7 @@ type SetPolicyResponse struct {
 
 func (x *SetPolicyResponse) Reset() {
 	*x = SetPolicyResponse{}
-	mi := &file_store_v1_discovery_proto_msgTypes[28]
+	mi := &file_store_v1_discovery_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2628,7 +2726,7 @@ func (x *SetPolicyResponse) String() string {
 func (*SetPolicyResponse) ProtoMessage() {}
 
 func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[28]
+	mi := &file_store_v1_discovery_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2641,7 +2739,7 @@ func (x *SetPolicyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetPolicyResponse.ProtoReflect.Descriptor instead.
 func (*SetPolicyResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{28}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *SetPolicyResponse) GetHeader() *ResponseHeader {
@@ -2671,7 +2769,7 @@ type ForgetServiceRequest struct {
 
 func (x *ForgetServiceRequest) Reset() {
 	*x = ForgetServiceRequest{}
-	mi := &file_store_v1_discovery_proto_msgTypes[29]
+	mi := &file_store_v1_discovery_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2683,7 +2781,7 @@ func (x *ForgetServiceRequest) String() string {
 func (*ForgetServiceRequest) ProtoMessage() {}
 
 func (x *ForgetServiceRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[29]
+	mi := &file_store_v1_discovery_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2696,7 +2794,7 @@ func (x *ForgetServiceRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetServiceRequest.ProtoReflect.Descriptor instead.
 func (*ForgetServiceRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{29}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *ForgetServiceRequest) GetNamespace() string {
@@ -2729,7 +2827,7 @@ type ForgetServiceResponse struct {
 
 func (x *ForgetServiceResponse) Reset() {
 	*x = ForgetServiceResponse{}
-	mi := &file_store_v1_discovery_proto_msgTypes[30]
+	mi := &file_store_v1_discovery_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2741,7 +2839,7 @@ func (x *ForgetServiceResponse) String() string {
 func (*ForgetServiceResponse) ProtoMessage() {}
 
 func (x *ForgetServiceResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[30]
+	mi := &file_store_v1_discovery_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2754,7 +2852,7 @@ func (x *ForgetServiceResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ForgetServiceResponse.ProtoReflect.Descriptor instead.
 func (*ForgetServiceResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{30}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ForgetServiceResponse) GetHeader() *ResponseHeader {
@@ -2784,7 +2882,7 @@ type ListServicesRequest struct {
 
 func (x *ListServicesRequest) Reset() {
 	*x = ListServicesRequest{}
-	mi := &file_store_v1_discovery_proto_msgTypes[31]
+	mi := &file_store_v1_discovery_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2796,7 +2894,7 @@ func (x *ListServicesRequest) String() string {
 func (*ListServicesRequest) ProtoMessage() {}
 
 func (x *ListServicesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[31]
+	mi := &file_store_v1_discovery_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2809,7 +2907,7 @@ func (x *ListServicesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListServicesRequest.ProtoReflect.Descriptor instead.
 func (*ListServicesRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{31}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{32}
 }
 
 func (x *ListServicesRequest) GetNamespace() string {
@@ -2866,7 +2964,7 @@ type ListServicesResponse struct {
 
 func (x *ListServicesResponse) Reset() {
 	*x = ListServicesResponse{}
-	mi := &file_store_v1_discovery_proto_msgTypes[32]
+	mi := &file_store_v1_discovery_proto_msgTypes[33]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2878,7 +2976,7 @@ func (x *ListServicesResponse) String() string {
 func (*ListServicesResponse) ProtoMessage() {}
 
 func (x *ListServicesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[32]
+	mi := &file_store_v1_discovery_proto_msgTypes[33]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2891,7 +2989,7 @@ func (x *ListServicesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListServicesResponse.ProtoReflect.Descriptor instead.
 func (*ListServicesResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{32}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{33}
 }
 
 func (x *ListServicesResponse) GetHeader() *ResponseHeader {
@@ -2936,7 +3034,7 @@ type ServiceSummary struct {
 
 func (x *ServiceSummary) Reset() {
 	*x = ServiceSummary{}
-	mi := &file_store_v1_discovery_proto_msgTypes[33]
+	mi := &file_store_v1_discovery_proto_msgTypes[34]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2948,7 +3046,7 @@ func (x *ServiceSummary) String() string {
 func (*ServiceSummary) ProtoMessage() {}
 
 func (x *ServiceSummary) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[33]
+	mi := &file_store_v1_discovery_proto_msgTypes[34]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2961,7 +3059,7 @@ func (x *ServiceSummary) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceSummary.ProtoReflect.Descriptor instead.
 func (*ServiceSummary) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{33}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{34}
 }
 
 func (x *ServiceSummary) GetService() string {
@@ -3076,7 +3174,7 @@ type ResolveRequest struct {
 
 func (x *ResolveRequest) Reset() {
 	*x = ResolveRequest{}
-	mi := &file_store_v1_discovery_proto_msgTypes[34]
+	mi := &file_store_v1_discovery_proto_msgTypes[35]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3088,7 +3186,7 @@ func (x *ResolveRequest) String() string {
 func (*ResolveRequest) ProtoMessage() {}
 
 func (x *ResolveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[34]
+	mi := &file_store_v1_discovery_proto_msgTypes[35]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3101,7 +3199,7 @@ func (x *ResolveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResolveRequest.ProtoReflect.Descriptor instead.
 func (*ResolveRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{34}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{35}
 }
 
 func (x *ResolveRequest) GetNamespace() string {
@@ -3245,7 +3343,7 @@ type ResolveResponse struct {
 
 func (x *ResolveResponse) Reset() {
 	*x = ResolveResponse{}
-	mi := &file_store_v1_discovery_proto_msgTypes[35]
+	mi := &file_store_v1_discovery_proto_msgTypes[36]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3257,7 +3355,7 @@ func (x *ResolveResponse) String() string {
 func (*ResolveResponse) ProtoMessage() {}
 
 func (x *ResolveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[35]
+	mi := &file_store_v1_discovery_proto_msgTypes[36]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3270,7 +3368,7 @@ func (x *ResolveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ResolveResponse.ProtoReflect.Descriptor instead.
 func (*ResolveResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{35}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{36}
 }
 
 func (x *ResolveResponse) GetHeader() *ResponseHeader {
@@ -3367,14 +3465,17 @@ type WatchServicesRequest struct {
 	// With `service`: as in ResolveRequest.
 	FromRegion string `protobuf:"bytes,9,opt,name=from_region,json=fromRegion,proto3" json:"from_region,omitempty"`
 	// Sends only this cluster's own instances, without failover. A watch of `names` always does.
-	LocalOnly     bool `protobuf:"varint,10,opt,name=local_only,json=localOnly,proto3" json:"local_only,omitempty"`
+	LocalOnly bool `protobuf:"varint,10,opt,name=local_only,json=localOnly,proto3" json:"local_only,omitempty"`
+	// Also sends the instances that callers would get after a failover, marked as `reserve`. The summary does not count them.
+	// A caller can use them between the death of the last local instance and the expiry of its heartbeat.
+	WithReserve   bool `protobuf:"varint,11,opt,name=with_reserve,json=withReserve,proto3" json:"with_reserve,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *WatchServicesRequest) Reset() {
 	*x = WatchServicesRequest{}
-	mi := &file_store_v1_discovery_proto_msgTypes[36]
+	mi := &file_store_v1_discovery_proto_msgTypes[37]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3386,7 +3487,7 @@ func (x *WatchServicesRequest) String() string {
 func (*WatchServicesRequest) ProtoMessage() {}
 
 func (x *WatchServicesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[36]
+	mi := &file_store_v1_discovery_proto_msgTypes[37]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3399,7 +3500,7 @@ func (x *WatchServicesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchServicesRequest.ProtoReflect.Descriptor instead.
 func (*WatchServicesRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{36}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{37}
 }
 
 func (x *WatchServicesRequest) GetNamespace() string {
@@ -3485,6 +3586,13 @@ func (x *WatchServicesRequest) GetLocalOnly() bool {
 	return false
 }
 
+func (x *WatchServicesRequest) GetWithReserve() bool {
+	if x != nil {
+		return x.WithReserve
+	}
+	return false
+}
+
 type isWatchServicesRequest_Scope interface {
 	isWatchServicesRequest_Scope()
 }
@@ -3524,7 +3632,7 @@ type KnownService struct {
 
 func (x *KnownService) Reset() {
 	*x = KnownService{}
-	mi := &file_store_v1_discovery_proto_msgTypes[37]
+	mi := &file_store_v1_discovery_proto_msgTypes[38]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3536,7 +3644,7 @@ func (x *KnownService) String() string {
 func (*KnownService) ProtoMessage() {}
 
 func (x *KnownService) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[37]
+	mi := &file_store_v1_discovery_proto_msgTypes[38]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3549,7 +3657,7 @@ func (x *KnownService) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownService.ProtoReflect.Descriptor instead.
 func (*KnownService) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{37}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{38}
 }
 
 func (x *KnownService) GetService() string {
@@ -3601,7 +3709,7 @@ type WatchServicesResponse struct {
 
 func (x *WatchServicesResponse) Reset() {
 	*x = WatchServicesResponse{}
-	mi := &file_store_v1_discovery_proto_msgTypes[38]
+	mi := &file_store_v1_discovery_proto_msgTypes[39]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3613,7 +3721,7 @@ func (x *WatchServicesResponse) String() string {
 func (*WatchServicesResponse) ProtoMessage() {}
 
 func (x *WatchServicesResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_discovery_proto_msgTypes[38]
+	mi := &file_store_v1_discovery_proto_msgTypes[39]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3626,7 +3734,7 @@ func (x *WatchServicesResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use WatchServicesResponse.ProtoReflect.Descriptor instead.
 func (*WatchServicesResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_discovery_proto_rawDescGZIP(), []int{38}
+	return file_store_v1_discovery_proto_rawDescGZIP(), []int{39}
 }
 
 func (x *WatchServicesResponse) GetRevision() int64 {
@@ -3787,7 +3895,7 @@ const file_store_v1_discovery_proto_rawDesc = "" +
 	"\bsince_ms\x18\x04 \x01(\x03R\asinceMs\x12\x1d\n" +
 	"\n" +
 	"never_well\x18\x05 \x01(\bR\tneverWell\x12!\n" +
-	"\fmod_revision\x18\x06 \x01(\x03R\vmodRevision\"\xa6\x04\n" +
+	"\fmod_revision\x18\x06 \x01(\x03R\vmodRevision\"\xc0\x04\n" +
 	"\rInstanceState\x12.\n" +
 	"\binstance\x18\x01 \x01(\v2\x12.store.v1.InstanceR\binstance\x12.\n" +
 	"\x06status\x18\x02 \x01(\x0e2\x16.store.v1.HealthStatusR\x06status\x12\x19\n" +
@@ -3803,7 +3911,8 @@ const file_store_v1_discovery_proto_rawDesc = "" +
 	" \x01(\tR\rfromInterface\x12+\n" +
 	"\x04node\x18\v \x01(\v2\x17.store.v1.InstanceStateR\x04node\x12&\n" +
 	"\x0fdrained_by_node\x18\f \x01(\bR\rdrainedByNode\x126\n" +
-	"\boverride\x18\r \x01(\v2\x1a.store.v1.InstanceOverrideR\boverride\"F\n" +
+	"\boverride\x18\r \x01(\v2\x1a.store.v1.InstanceOverrideR\boverride\x12\x18\n" +
+	"\areserve\x18\x0e \x01(\bR\areserve\"F\n" +
 	"\x10InstanceOverride\x12\x1a\n" +
 	"\bdraining\x18\x01 \x01(\bR\bdraining\x12\x16\n" +
 	"\x06weight\x18\x02 \x01(\x05R\x06weight\"\x98\x04\n" +
@@ -3822,11 +3931,20 @@ const file_store_v1_discovery_proto_rawDesc = "" +
 	"\vstandby_for\x18\v \x03(\tR\n" +
 	"standbyForB\x12\n" +
 	"\x10_protect_percentB\x12\n" +
-	"\x10_protect_hold_ms\"I\n" +
+	"\x10_protect_hold_ms\"\xb8\x01\n" +
 	"\x0fServiceFailover\x12\x16\n" +
 	"\x06target\x18\x01 \x01(\tR\x06target\x12\x1e\n" +
 	"\n" +
 	"evacuation\x18\x02 \x01(\bR\n" +
+	"evacuation\x122\n" +
+	"\asubsets\x18\x03 \x03(\v2\x18.store.v1.SubsetFailoverR\asubsets\x12!\n" +
+	"\fsubsets_only\x18\x04 \x01(\bR\vsubsetsOnly\x12\x16\n" +
+	"\x06reason\x18\x05 \x01(\tR\x06reason\"`\n" +
+	"\x0eSubsetFailover\x12\x16\n" +
+	"\x06subset\x18\x01 \x01(\tR\x06subset\x12\x16\n" +
+	"\x06target\x18\x02 \x01(\tR\x06target\x12\x1e\n" +
+	"\n" +
+	"evacuation\x18\x03 \x01(\bR\n" +
 	"evacuation\"\xb8\x01\n" +
 	"\rOutlierPolicy\x121\n" +
 	"\x14consecutive_failures\x18\x01 \x01(\x05R\x13consecutiveFailures\x12#\n" +
@@ -3986,7 +4104,7 @@ const file_store_v1_discovery_proto_rawDesc = "" +
 	"\bfailover\x18\t \x01(\v2\x19.store.v1.ServiceFailoverR\bfailover\x12\x1f\n" +
 	"\vfrom_region\x18\n" +
 	" \x01(\tR\n" +
-	"fromRegion\"\xed\x02\n" +
+	"fromRegion\"\x90\x03\n" +
 	"\x14WatchServicesRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x1a\n" +
 	"\aservice\x18\x02 \x01(\tH\x00R\aservice\x12%\n" +
@@ -4000,7 +4118,8 @@ const file_store_v1_discovery_proto_rawDesc = "" +
 	"fromRegion\x12\x1d\n" +
 	"\n" +
 	"local_only\x18\n" +
-	" \x01(\bR\tlocalOnlyB\a\n" +
+	" \x01(\bR\tlocalOnly\x12!\n" +
+	"\fwith_reserve\x18\v \x01(\bR\vwithReserveB\a\n" +
 	"\x05scope\"`\n" +
 	"\fKnownService\x12\x18\n" +
 	"\aservice\x18\x01 \x01(\tR\aservice\x12\x1a\n" +
@@ -4062,7 +4181,7 @@ func file_store_v1_discovery_proto_rawDescGZIP() []byte {
 }
 
 var file_store_v1_discovery_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_store_v1_discovery_proto_msgTypes = make([]protoimpl.MessageInfo, 45)
+var file_store_v1_discovery_proto_msgTypes = make([]protoimpl.MessageInfo, 46)
 var file_store_v1_discovery_proto_goTypes = []any{
 	(HealthStatus)(0),              // 0: store.v1.HealthStatus
 	(Balancing)(0),                 // 1: store.v1.Balancing
@@ -4083,44 +4202,45 @@ var file_store_v1_discovery_proto_goTypes = []any{
 	(*InstanceOverride)(nil),       // 16: store.v1.InstanceOverride
 	(*ServicePolicy)(nil),          // 17: store.v1.ServicePolicy
 	(*ServiceFailover)(nil),        // 18: store.v1.ServiceFailover
-	(*OutlierPolicy)(nil),          // 19: store.v1.OutlierPolicy
-	(*RegisterRequest)(nil),        // 20: store.v1.RegisterRequest
-	(*RegisterResponse)(nil),       // 21: store.v1.RegisterResponse
-	(*DeregisterRequest)(nil),      // 22: store.v1.DeregisterRequest
-	(*DeregisterResponse)(nil),     // 23: store.v1.DeregisterResponse
-	(*UpdateInstanceRequest)(nil),  // 24: store.v1.UpdateInstanceRequest
-	(*UpdateInstanceResponse)(nil), // 25: store.v1.UpdateInstanceResponse
-	(*HeartbeatRequest)(nil),       // 26: store.v1.HeartbeatRequest
-	(*HeartbeatResponse)(nil),      // 27: store.v1.HeartbeatResponse
-	(*UpdateCheckRequest)(nil),     // 28: store.v1.UpdateCheckRequest
-	(*UpdateCheckResponse)(nil),    // 29: store.v1.UpdateCheckResponse
-	(*SetPolicyRequest)(nil),       // 30: store.v1.SetPolicyRequest
-	(*SetPolicyResponse)(nil),      // 31: store.v1.SetPolicyResponse
-	(*ForgetServiceRequest)(nil),   // 32: store.v1.ForgetServiceRequest
-	(*ForgetServiceResponse)(nil),  // 33: store.v1.ForgetServiceResponse
-	(*ListServicesRequest)(nil),    // 34: store.v1.ListServicesRequest
-	(*ListServicesResponse)(nil),   // 35: store.v1.ListServicesResponse
-	(*ServiceSummary)(nil),         // 36: store.v1.ServiceSummary
-	(*ResolveRequest)(nil),         // 37: store.v1.ResolveRequest
-	(*ResolveResponse)(nil),        // 38: store.v1.ResolveResponse
-	(*WatchServicesRequest)(nil),   // 39: store.v1.WatchServicesRequest
-	(*KnownService)(nil),           // 40: store.v1.KnownService
-	(*WatchServicesResponse)(nil),  // 41: store.v1.WatchServicesResponse
-	nil,                            // 42: store.v1.Instance.MetadataEntry
-	nil,                            // 43: store.v1.Instance.AdapterFieldsEntry
-	nil,                            // 44: store.v1.Check.AdapterFieldsEntry
-	nil,                            // 45: store.v1.UpdateInstanceRequest.MetadataEntry
-	nil,                            // 46: store.v1.UpdateInstanceRequest.AdapterFieldsEntry
-	nil,                            // 47: store.v1.ResolveRequest.MetadataEntry
-	(*OperationId)(nil),            // 48: store.v1.OperationId
-	(*ResponseHeader)(nil),         // 49: store.v1.ResponseHeader
-	(*ReadOptions)(nil),            // 50: store.v1.ReadOptions
+	(*SubsetFailover)(nil),         // 19: store.v1.SubsetFailover
+	(*OutlierPolicy)(nil),          // 20: store.v1.OutlierPolicy
+	(*RegisterRequest)(nil),        // 21: store.v1.RegisterRequest
+	(*RegisterResponse)(nil),       // 22: store.v1.RegisterResponse
+	(*DeregisterRequest)(nil),      // 23: store.v1.DeregisterRequest
+	(*DeregisterResponse)(nil),     // 24: store.v1.DeregisterResponse
+	(*UpdateInstanceRequest)(nil),  // 25: store.v1.UpdateInstanceRequest
+	(*UpdateInstanceResponse)(nil), // 26: store.v1.UpdateInstanceResponse
+	(*HeartbeatRequest)(nil),       // 27: store.v1.HeartbeatRequest
+	(*HeartbeatResponse)(nil),      // 28: store.v1.HeartbeatResponse
+	(*UpdateCheckRequest)(nil),     // 29: store.v1.UpdateCheckRequest
+	(*UpdateCheckResponse)(nil),    // 30: store.v1.UpdateCheckResponse
+	(*SetPolicyRequest)(nil),       // 31: store.v1.SetPolicyRequest
+	(*SetPolicyResponse)(nil),      // 32: store.v1.SetPolicyResponse
+	(*ForgetServiceRequest)(nil),   // 33: store.v1.ForgetServiceRequest
+	(*ForgetServiceResponse)(nil),  // 34: store.v1.ForgetServiceResponse
+	(*ListServicesRequest)(nil),    // 35: store.v1.ListServicesRequest
+	(*ListServicesResponse)(nil),   // 36: store.v1.ListServicesResponse
+	(*ServiceSummary)(nil),         // 37: store.v1.ServiceSummary
+	(*ResolveRequest)(nil),         // 38: store.v1.ResolveRequest
+	(*ResolveResponse)(nil),        // 39: store.v1.ResolveResponse
+	(*WatchServicesRequest)(nil),   // 40: store.v1.WatchServicesRequest
+	(*KnownService)(nil),           // 41: store.v1.KnownService
+	(*WatchServicesResponse)(nil),  // 42: store.v1.WatchServicesResponse
+	nil,                            // 43: store.v1.Instance.MetadataEntry
+	nil,                            // 44: store.v1.Instance.AdapterFieldsEntry
+	nil,                            // 45: store.v1.Check.AdapterFieldsEntry
+	nil,                            // 46: store.v1.UpdateInstanceRequest.MetadataEntry
+	nil,                            // 47: store.v1.UpdateInstanceRequest.AdapterFieldsEntry
+	nil,                            // 48: store.v1.ResolveRequest.MetadataEntry
+	(*OperationId)(nil),            // 49: store.v1.OperationId
+	(*ResponseHeader)(nil),         // 50: store.v1.ResponseHeader
+	(*ReadOptions)(nil),            // 51: store.v1.ReadOptions
 }
 var file_store_v1_discovery_proto_depIdxs = []int32{
 	5,  // 0: store.v1.Instance.ports:type_name -> store.v1.Port
-	42, // 1: store.v1.Instance.metadata:type_name -> store.v1.Instance.MetadataEntry
+	43, // 1: store.v1.Instance.metadata:type_name -> store.v1.Instance.MetadataEntry
 	6,  // 2: store.v1.Instance.checks:type_name -> store.v1.Check
-	43, // 3: store.v1.Instance.adapter_fields:type_name -> store.v1.Instance.AdapterFieldsEntry
+	44, // 3: store.v1.Instance.adapter_fields:type_name -> store.v1.Instance.AdapterFieldsEntry
 	7,  // 4: store.v1.Check.reported:type_name -> store.v1.ReportedCheck
 	11, // 5: store.v1.Check.http:type_name -> store.v1.HttpCheck
 	12, // 6: store.v1.Check.tcp:type_name -> store.v1.TcpCheck
@@ -4128,7 +4248,7 @@ var file_store_v1_discovery_proto_depIdxs = []int32{
 	9,  // 8: store.v1.Check.alias:type_name -> store.v1.AliasCheck
 	0,  // 9: store.v1.Check.initial:type_name -> store.v1.HealthStatus
 	8,  // 10: store.v1.Check.tls:type_name -> store.v1.CheckTls
-	44, // 11: store.v1.Check.adapter_fields:type_name -> store.v1.Check.AdapterFieldsEntry
+	45, // 11: store.v1.Check.adapter_fields:type_name -> store.v1.Check.AdapterFieldsEntry
 	10, // 12: store.v1.HttpCheck.headers:type_name -> store.v1.HttpHeader
 	8,  // 13: store.v1.HttpCheck.redirect_tls:type_name -> store.v1.CheckTls
 	0,  // 14: store.v1.CheckState.status:type_name -> store.v1.HealthStatus
@@ -4138,77 +4258,78 @@ var file_store_v1_discovery_proto_depIdxs = []int32{
 	15, // 18: store.v1.InstanceState.node:type_name -> store.v1.InstanceState
 	16, // 19: store.v1.InstanceState.override:type_name -> store.v1.InstanceOverride
 	1,  // 20: store.v1.ServicePolicy.balancing:type_name -> store.v1.Balancing
-	19, // 21: store.v1.ServicePolicy.outliers:type_name -> store.v1.OutlierPolicy
-	48, // 22: store.v1.RegisterRequest.operation:type_name -> store.v1.OperationId
-	4,  // 23: store.v1.RegisterRequest.instance:type_name -> store.v1.Instance
-	3,  // 24: store.v1.RegisterRequest.replaces:type_name -> store.v1.InstanceRef
-	14, // 25: store.v1.RegisterRequest.results:type_name -> store.v1.CheckState
-	49, // 26: store.v1.RegisterResponse.header:type_name -> store.v1.ResponseHeader
-	16, // 27: store.v1.RegisterResponse.override:type_name -> store.v1.InstanceOverride
-	48, // 28: store.v1.DeregisterRequest.operation:type_name -> store.v1.OperationId
-	3,  // 29: store.v1.DeregisterRequest.ref:type_name -> store.v1.InstanceRef
-	49, // 30: store.v1.DeregisterResponse.header:type_name -> store.v1.ResponseHeader
-	48, // 31: store.v1.UpdateInstanceRequest.operation:type_name -> store.v1.OperationId
-	3,  // 32: store.v1.UpdateInstanceRequest.ref:type_name -> store.v1.InstanceRef
-	45, // 33: store.v1.UpdateInstanceRequest.metadata:type_name -> store.v1.UpdateInstanceRequest.MetadataEntry
-	46, // 34: store.v1.UpdateInstanceRequest.adapter_fields:type_name -> store.v1.UpdateInstanceRequest.AdapterFieldsEntry
-	49, // 35: store.v1.UpdateInstanceResponse.header:type_name -> store.v1.ResponseHeader
-	3,  // 36: store.v1.HeartbeatRequest.refs:type_name -> store.v1.InstanceRef
-	49, // 37: store.v1.HeartbeatResponse.header:type_name -> store.v1.ResponseHeader
-	2,  // 38: store.v1.HeartbeatResponse.outcomes:type_name -> store.v1.HeartbeatOutcome
-	48, // 39: store.v1.UpdateCheckRequest.operation:type_name -> store.v1.OperationId
-	3,  // 40: store.v1.UpdateCheckRequest.ref:type_name -> store.v1.InstanceRef
-	0,  // 41: store.v1.UpdateCheckRequest.status:type_name -> store.v1.HealthStatus
-	49, // 42: store.v1.UpdateCheckResponse.header:type_name -> store.v1.ResponseHeader
-	48, // 43: store.v1.SetPolicyRequest.operation:type_name -> store.v1.OperationId
-	17, // 44: store.v1.SetPolicyRequest.policy:type_name -> store.v1.ServicePolicy
-	49, // 45: store.v1.SetPolicyResponse.header:type_name -> store.v1.ResponseHeader
-	48, // 46: store.v1.ForgetServiceRequest.operation:type_name -> store.v1.OperationId
-	49, // 47: store.v1.ForgetServiceResponse.header:type_name -> store.v1.ResponseHeader
-	50, // 48: store.v1.ListServicesRequest.read:type_name -> store.v1.ReadOptions
-	49, // 49: store.v1.ListServicesResponse.header:type_name -> store.v1.ResponseHeader
-	36, // 50: store.v1.ListServicesResponse.services:type_name -> store.v1.ServiceSummary
-	17, // 51: store.v1.ServiceSummary.policy:type_name -> store.v1.ServicePolicy
-	18, // 52: store.v1.ServiceSummary.failover:type_name -> store.v1.ServiceFailover
-	50, // 53: store.v1.ResolveRequest.read:type_name -> store.v1.ReadOptions
-	0,  // 54: store.v1.ResolveRequest.statuses:type_name -> store.v1.HealthStatus
-	47, // 55: store.v1.ResolveRequest.metadata:type_name -> store.v1.ResolveRequest.MetadataEntry
-	3,  // 56: store.v1.ResolveRequest.after:type_name -> store.v1.InstanceRef
-	49, // 57: store.v1.ResolveResponse.header:type_name -> store.v1.ResponseHeader
-	15, // 58: store.v1.ResolveResponse.instances:type_name -> store.v1.InstanceState
-	17, // 59: store.v1.ResolveResponse.policy:type_name -> store.v1.ServicePolicy
-	18, // 60: store.v1.ResolveResponse.failover:type_name -> store.v1.ServiceFailover
-	40, // 61: store.v1.WatchServicesRequest.known:type_name -> store.v1.KnownService
-	15, // 62: store.v1.WatchServicesResponse.instances:type_name -> store.v1.InstanceState
-	3,  // 63: store.v1.WatchServicesResponse.removed:type_name -> store.v1.InstanceRef
-	36, // 64: store.v1.WatchServicesResponse.services:type_name -> store.v1.ServiceSummary
-	20, // 65: store.v1.Discovery.Register:input_type -> store.v1.RegisterRequest
-	22, // 66: store.v1.Discovery.Deregister:input_type -> store.v1.DeregisterRequest
-	24, // 67: store.v1.Discovery.UpdateInstance:input_type -> store.v1.UpdateInstanceRequest
-	26, // 68: store.v1.Discovery.Heartbeat:input_type -> store.v1.HeartbeatRequest
-	26, // 69: store.v1.Discovery.HeartbeatStream:input_type -> store.v1.HeartbeatRequest
-	28, // 70: store.v1.Discovery.UpdateCheck:input_type -> store.v1.UpdateCheckRequest
-	30, // 71: store.v1.Discovery.SetPolicy:input_type -> store.v1.SetPolicyRequest
-	32, // 72: store.v1.Discovery.ForgetService:input_type -> store.v1.ForgetServiceRequest
-	34, // 73: store.v1.Discovery.ListServices:input_type -> store.v1.ListServicesRequest
-	37, // 74: store.v1.Discovery.Resolve:input_type -> store.v1.ResolveRequest
-	39, // 75: store.v1.Discovery.WatchServices:input_type -> store.v1.WatchServicesRequest
-	21, // 76: store.v1.Discovery.Register:output_type -> store.v1.RegisterResponse
-	23, // 77: store.v1.Discovery.Deregister:output_type -> store.v1.DeregisterResponse
-	25, // 78: store.v1.Discovery.UpdateInstance:output_type -> store.v1.UpdateInstanceResponse
-	27, // 79: store.v1.Discovery.Heartbeat:output_type -> store.v1.HeartbeatResponse
-	27, // 80: store.v1.Discovery.HeartbeatStream:output_type -> store.v1.HeartbeatResponse
-	29, // 81: store.v1.Discovery.UpdateCheck:output_type -> store.v1.UpdateCheckResponse
-	31, // 82: store.v1.Discovery.SetPolicy:output_type -> store.v1.SetPolicyResponse
-	33, // 83: store.v1.Discovery.ForgetService:output_type -> store.v1.ForgetServiceResponse
-	35, // 84: store.v1.Discovery.ListServices:output_type -> store.v1.ListServicesResponse
-	38, // 85: store.v1.Discovery.Resolve:output_type -> store.v1.ResolveResponse
-	41, // 86: store.v1.Discovery.WatchServices:output_type -> store.v1.WatchServicesResponse
-	76, // [76:87] is the sub-list for method output_type
-	65, // [65:76] is the sub-list for method input_type
-	65, // [65:65] is the sub-list for extension type_name
-	65, // [65:65] is the sub-list for extension extendee
-	0,  // [0:65] is the sub-list for field type_name
+	20, // 21: store.v1.ServicePolicy.outliers:type_name -> store.v1.OutlierPolicy
+	19, // 22: store.v1.ServiceFailover.subsets:type_name -> store.v1.SubsetFailover
+	49, // 23: store.v1.RegisterRequest.operation:type_name -> store.v1.OperationId
+	4,  // 24: store.v1.RegisterRequest.instance:type_name -> store.v1.Instance
+	3,  // 25: store.v1.RegisterRequest.replaces:type_name -> store.v1.InstanceRef
+	14, // 26: store.v1.RegisterRequest.results:type_name -> store.v1.CheckState
+	50, // 27: store.v1.RegisterResponse.header:type_name -> store.v1.ResponseHeader
+	16, // 28: store.v1.RegisterResponse.override:type_name -> store.v1.InstanceOverride
+	49, // 29: store.v1.DeregisterRequest.operation:type_name -> store.v1.OperationId
+	3,  // 30: store.v1.DeregisterRequest.ref:type_name -> store.v1.InstanceRef
+	50, // 31: store.v1.DeregisterResponse.header:type_name -> store.v1.ResponseHeader
+	49, // 32: store.v1.UpdateInstanceRequest.operation:type_name -> store.v1.OperationId
+	3,  // 33: store.v1.UpdateInstanceRequest.ref:type_name -> store.v1.InstanceRef
+	46, // 34: store.v1.UpdateInstanceRequest.metadata:type_name -> store.v1.UpdateInstanceRequest.MetadataEntry
+	47, // 35: store.v1.UpdateInstanceRequest.adapter_fields:type_name -> store.v1.UpdateInstanceRequest.AdapterFieldsEntry
+	50, // 36: store.v1.UpdateInstanceResponse.header:type_name -> store.v1.ResponseHeader
+	3,  // 37: store.v1.HeartbeatRequest.refs:type_name -> store.v1.InstanceRef
+	50, // 38: store.v1.HeartbeatResponse.header:type_name -> store.v1.ResponseHeader
+	2,  // 39: store.v1.HeartbeatResponse.outcomes:type_name -> store.v1.HeartbeatOutcome
+	49, // 40: store.v1.UpdateCheckRequest.operation:type_name -> store.v1.OperationId
+	3,  // 41: store.v1.UpdateCheckRequest.ref:type_name -> store.v1.InstanceRef
+	0,  // 42: store.v1.UpdateCheckRequest.status:type_name -> store.v1.HealthStatus
+	50, // 43: store.v1.UpdateCheckResponse.header:type_name -> store.v1.ResponseHeader
+	49, // 44: store.v1.SetPolicyRequest.operation:type_name -> store.v1.OperationId
+	17, // 45: store.v1.SetPolicyRequest.policy:type_name -> store.v1.ServicePolicy
+	50, // 46: store.v1.SetPolicyResponse.header:type_name -> store.v1.ResponseHeader
+	49, // 47: store.v1.ForgetServiceRequest.operation:type_name -> store.v1.OperationId
+	50, // 48: store.v1.ForgetServiceResponse.header:type_name -> store.v1.ResponseHeader
+	51, // 49: store.v1.ListServicesRequest.read:type_name -> store.v1.ReadOptions
+	50, // 50: store.v1.ListServicesResponse.header:type_name -> store.v1.ResponseHeader
+	37, // 51: store.v1.ListServicesResponse.services:type_name -> store.v1.ServiceSummary
+	17, // 52: store.v1.ServiceSummary.policy:type_name -> store.v1.ServicePolicy
+	18, // 53: store.v1.ServiceSummary.failover:type_name -> store.v1.ServiceFailover
+	51, // 54: store.v1.ResolveRequest.read:type_name -> store.v1.ReadOptions
+	0,  // 55: store.v1.ResolveRequest.statuses:type_name -> store.v1.HealthStatus
+	48, // 56: store.v1.ResolveRequest.metadata:type_name -> store.v1.ResolveRequest.MetadataEntry
+	3,  // 57: store.v1.ResolveRequest.after:type_name -> store.v1.InstanceRef
+	50, // 58: store.v1.ResolveResponse.header:type_name -> store.v1.ResponseHeader
+	15, // 59: store.v1.ResolveResponse.instances:type_name -> store.v1.InstanceState
+	17, // 60: store.v1.ResolveResponse.policy:type_name -> store.v1.ServicePolicy
+	18, // 61: store.v1.ResolveResponse.failover:type_name -> store.v1.ServiceFailover
+	41, // 62: store.v1.WatchServicesRequest.known:type_name -> store.v1.KnownService
+	15, // 63: store.v1.WatchServicesResponse.instances:type_name -> store.v1.InstanceState
+	3,  // 64: store.v1.WatchServicesResponse.removed:type_name -> store.v1.InstanceRef
+	37, // 65: store.v1.WatchServicesResponse.services:type_name -> store.v1.ServiceSummary
+	21, // 66: store.v1.Discovery.Register:input_type -> store.v1.RegisterRequest
+	23, // 67: store.v1.Discovery.Deregister:input_type -> store.v1.DeregisterRequest
+	25, // 68: store.v1.Discovery.UpdateInstance:input_type -> store.v1.UpdateInstanceRequest
+	27, // 69: store.v1.Discovery.Heartbeat:input_type -> store.v1.HeartbeatRequest
+	27, // 70: store.v1.Discovery.HeartbeatStream:input_type -> store.v1.HeartbeatRequest
+	29, // 71: store.v1.Discovery.UpdateCheck:input_type -> store.v1.UpdateCheckRequest
+	31, // 72: store.v1.Discovery.SetPolicy:input_type -> store.v1.SetPolicyRequest
+	33, // 73: store.v1.Discovery.ForgetService:input_type -> store.v1.ForgetServiceRequest
+	35, // 74: store.v1.Discovery.ListServices:input_type -> store.v1.ListServicesRequest
+	38, // 75: store.v1.Discovery.Resolve:input_type -> store.v1.ResolveRequest
+	40, // 76: store.v1.Discovery.WatchServices:input_type -> store.v1.WatchServicesRequest
+	22, // 77: store.v1.Discovery.Register:output_type -> store.v1.RegisterResponse
+	24, // 78: store.v1.Discovery.Deregister:output_type -> store.v1.DeregisterResponse
+	26, // 79: store.v1.Discovery.UpdateInstance:output_type -> store.v1.UpdateInstanceResponse
+	28, // 80: store.v1.Discovery.Heartbeat:output_type -> store.v1.HeartbeatResponse
+	28, // 81: store.v1.Discovery.HeartbeatStream:output_type -> store.v1.HeartbeatResponse
+	30, // 82: store.v1.Discovery.UpdateCheck:output_type -> store.v1.UpdateCheckResponse
+	32, // 83: store.v1.Discovery.SetPolicy:output_type -> store.v1.SetPolicyResponse
+	34, // 84: store.v1.Discovery.ForgetService:output_type -> store.v1.ForgetServiceResponse
+	36, // 85: store.v1.Discovery.ListServices:output_type -> store.v1.ListServicesResponse
+	39, // 86: store.v1.Discovery.Resolve:output_type -> store.v1.ResolveResponse
+	42, // 87: store.v1.Discovery.WatchServices:output_type -> store.v1.WatchServicesResponse
+	77, // [77:88] is the sub-list for method output_type
+	66, // [66:77] is the sub-list for method input_type
+	66, // [66:66] is the sub-list for extension type_name
+	66, // [66:66] is the sub-list for extension extendee
+	0,  // [0:66] is the sub-list for field type_name
 }
 
 func init() { file_store_v1_discovery_proto_init() }
@@ -4226,13 +4347,13 @@ func file_store_v1_discovery_proto_init() {
 		(*Check_Alias)(nil),
 	}
 	file_store_v1_discovery_proto_msgTypes[14].OneofWrappers = []any{}
-	file_store_v1_discovery_proto_msgTypes[17].OneofWrappers = []any{}
-	file_store_v1_discovery_proto_msgTypes[19].OneofWrappers = []any{}
-	file_store_v1_discovery_proto_msgTypes[21].OneofWrappers = []any{}
-	file_store_v1_discovery_proto_msgTypes[25].OneofWrappers = []any{}
-	file_store_v1_discovery_proto_msgTypes[27].OneofWrappers = []any{}
-	file_store_v1_discovery_proto_msgTypes[29].OneofWrappers = []any{}
-	file_store_v1_discovery_proto_msgTypes[36].OneofWrappers = []any{
+	file_store_v1_discovery_proto_msgTypes[18].OneofWrappers = []any{}
+	file_store_v1_discovery_proto_msgTypes[20].OneofWrappers = []any{}
+	file_store_v1_discovery_proto_msgTypes[22].OneofWrappers = []any{}
+	file_store_v1_discovery_proto_msgTypes[26].OneofWrappers = []any{}
+	file_store_v1_discovery_proto_msgTypes[28].OneofWrappers = []any{}
+	file_store_v1_discovery_proto_msgTypes[30].OneofWrappers = []any{}
+	file_store_v1_discovery_proto_msgTypes[37].OneofWrappers = []any{
 		(*WatchServicesRequest_Service)(nil),
 		(*WatchServicesRequest_AllInstances)(nil),
 		(*WatchServicesRequest_Names)(nil),
@@ -4243,7 +4364,7 @@ func file_store_v1_discovery_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_store_v1_discovery_proto_rawDesc), len(file_store_v1_discovery_proto_rawDesc)),
 			NumEnums:      3,
-			NumMessages:   45,
+			NumMessages:   46,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

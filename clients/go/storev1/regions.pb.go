@@ -27,6 +27,67 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// Within an epoch, the state only rises.
+type FormerHome_State int32
+
+const (
+	// Not set.
+	FormerHome_STATE_UNSPECIFIED FormerHome_State = 0
+	// It has not confirmed the move.
+	FormerHome_STATE_UNCONFIRMED FormerHome_State = 1
+	// It refuses writes, and serves its old versions.
+	FormerHome_STATE_READ_ONLY FormerHome_State = 2
+	// It imports the group.
+	FormerHome_STATE_COPYING FormerHome_State = 3
+	// An operator has decided that it keeps a group of its own.
+	FormerHome_STATE_SPLIT FormerHome_State = 4
+)
+
+// Enum value maps for FormerHome_State.
+var (
+	FormerHome_State_name = map[int32]string{
+		0: "STATE_UNSPECIFIED",
+		1: "STATE_UNCONFIRMED",
+		2: "STATE_READ_ONLY",
+		3: "STATE_COPYING",
+		4: "STATE_SPLIT",
+	}
+	FormerHome_State_value = map[string]int32{
+		"STATE_UNSPECIFIED": 0,
+		"STATE_UNCONFIRMED": 1,
+		"STATE_READ_ONLY":   2,
+		"STATE_COPYING":     3,
+		"STATE_SPLIT":       4,
+	}
+)
+
+func (x FormerHome_State) Enum() *FormerHome_State {
+	p := new(FormerHome_State)
+	*p = x
+	return p
+}
+
+func (x FormerHome_State) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (FormerHome_State) Descriptor() protoreflect.EnumDescriptor {
+	return file_store_v1_regions_proto_enumTypes[0].Descriptor()
+}
+
+func (FormerHome_State) Type() protoreflect.EnumType {
+	return &file_store_v1_regions_proto_enumTypes[0]
+}
+
+func (x FormerHome_State) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use FormerHome_State.Descriptor instead.
+func (FormerHome_State) EnumDescriptor() ([]byte, []int) {
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{7, 0}
+}
+
 // Whether the copy is known to be current.
 type CopyStatus_State int32
 
@@ -70,11 +131,11 @@ func (x CopyStatus_State) String() string {
 }
 
 func (CopyStatus_State) Descriptor() protoreflect.EnumDescriptor {
-	return file_store_v1_regions_proto_enumTypes[0].Descriptor()
+	return file_store_v1_regions_proto_enumTypes[1].Descriptor()
 }
 
 func (CopyStatus_State) Type() protoreflect.EnumType {
-	return &file_store_v1_regions_proto_enumTypes[0]
+	return &file_store_v1_regions_proto_enumTypes[1]
 }
 
 func (x CopyStatus_State) Number() protoreflect.EnumNumber {
@@ -83,7 +144,7 @@ func (x CopyStatus_State) Number() protoreflect.EnumNumber {
 
 // Deprecated: Use CopyStatus_State.Descriptor instead.
 func (CopyStatus_State) EnumDescriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{5, 0}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{11, 0}
 }
 
 // How to reach a source.
@@ -281,8 +342,12 @@ type RegionStatusResponse struct {
 	Evacuated bool              `protobuf:"varint,6,opt,name=evacuated,proto3" json:"evacuated,omitempty"`
 	// During an evacuation, the number of services that have instances but no failover policy.
 	WithoutFailover int32 `protobuf:"varint,7,opt,name=without_failover,json=withoutFailover,proto3" json:"without_failover,omitempty"`
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// The regions that copy from this one, by name. A member forgets them when it restarts, and a week after their last contact.
+	CopyingRegions []*CopyingRegion `protobuf:"bytes,8,rep,name=copying_regions,json=copyingRegions,proto3" json:"copying_regions,omitempty"`
+	// What must be reconciled after a group's home has moved; at most 1,000.
+	HomeProblems  []*HomeProblem `protobuf:"bytes,9,rep,name=home_problems,json=homeProblems,proto3" json:"home_problems,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RegionStatusResponse) Reset() {
@@ -364,6 +429,445 @@ func (x *RegionStatusResponse) GetWithoutFailover() int32 {
 	return 0
 }
 
+func (x *RegionStatusResponse) GetCopyingRegions() []*CopyingRegion {
+	if x != nil {
+		return x.CopyingRegions
+	}
+	return nil
+}
+
+func (x *RegionStatusResponse) GetHomeProblems() []*HomeProblem {
+	if x != nil {
+		return x.HomeProblems
+	}
+	return nil
+}
+
+// A region that copies from this one.
+type CopyingRegion struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Region string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
+	// The time since its last report. Nothing is known of later events there.
+	LastContactMs int64 `protobuf:"varint,2,opt,name=last_contact_ms,json=lastContactMs,proto3" json:"last_contact_ms,omitempty"`
+	// As it has reported them, with the time since the report added to each age.
+	Imports       []*RegionImport `protobuf:"bytes,3,rep,name=imports,proto3" json:"imports,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CopyingRegion) Reset() {
+	*x = CopyingRegion{}
+	mi := &file_store_v1_regions_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CopyingRegion) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CopyingRegion) ProtoMessage() {}
+
+func (x *CopyingRegion) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_regions_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CopyingRegion.ProtoReflect.Descriptor instead.
+func (*CopyingRegion) Descriptor() ([]byte, []int) {
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *CopyingRegion) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *CopyingRegion) GetLastContactMs() int64 {
+	if x != nil {
+		return x.LastContactMs
+	}
+	return 0
+}
+
+func (x *CopyingRegion) GetImports() []*RegionImport {
+	if x != nil {
+		return x.Imports
+	}
+	return nil
+}
+
+type HomeProblem struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Both are empty for a problem of a link.
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Group     string `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
+	// What has happened, and what to do.
+	Text string `protobuf:"bytes,3,opt,name=text,proto3" json:"text,omitempty"`
+	// A former home has not confirmed the move, so it may still accept writes.
+	Unconfirmed   bool `protobuf:"varint,4,opt,name=unconfirmed,proto3" json:"unconfirmed,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *HomeProblem) Reset() {
+	*x = HomeProblem{}
+	mi := &file_store_v1_regions_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *HomeProblem) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*HomeProblem) ProtoMessage() {}
+
+func (x *HomeProblem) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_regions_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use HomeProblem.ProtoReflect.Descriptor instead.
+func (*HomeProblem) Descriptor() ([]byte, []int) {
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *HomeProblem) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *HomeProblem) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *HomeProblem) GetText() string {
+	if x != nil {
+		return x.Text
+	}
+	return ""
+}
+
+func (x *HomeProblem) GetUnconfirmed() bool {
+	if x != nil {
+		return x.Unconfirmed
+	}
+	return false
+}
+
+// The home of a group that has been detached. Every region that it concerns stores it, and merges it with those of its links.
+type GroupHome struct {
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Namespace string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Group     string                 `protobuf:"bytes,2,opt,name=group,proto3" json:"group,omitempty"`
+	// The only region that accepts writes.
+	Home string `protobuf:"bytes,3,opt,name=home,proto3" json:"home,omitempty"`
+	// It rises with each move. The higher epoch wins, and within one epoch the earlier move.
+	Epoch     int64 `protobuf:"varint,4,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	MovedAtMs int64 `protobuf:"varint,5,opt,name=moved_at_ms,json=movedAtMs,proto3" json:"moved_at_ms,omitempty"`
+	// Sorted by region. An element for the present home has no meaning.
+	Former        []*FormerHome `protobuf:"bytes,6,rep,name=former,proto3" json:"former,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *GroupHome) Reset() {
+	*x = GroupHome{}
+	mi := &file_store_v1_regions_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *GroupHome) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*GroupHome) ProtoMessage() {}
+
+func (x *GroupHome) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_regions_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use GroupHome.ProtoReflect.Descriptor instead.
+func (*GroupHome) Descriptor() ([]byte, []int) {
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *GroupHome) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *GroupHome) GetGroup() string {
+	if x != nil {
+		return x.Group
+	}
+	return ""
+}
+
+func (x *GroupHome) GetHome() string {
+	if x != nil {
+		return x.Home
+	}
+	return ""
+}
+
+func (x *GroupHome) GetEpoch() int64 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
+func (x *GroupHome) GetMovedAtMs() int64 {
+	if x != nil {
+		return x.MovedAtMs
+	}
+	return 0
+}
+
+func (x *GroupHome) GetFormer() []*FormerHome {
+	if x != nil {
+		return x.Former
+	}
+	return nil
+}
+
+// A region that was the home of a group.
+type FormerHome struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Region string                 `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
+	// The epoch in which it lost the group.
+	Epoch         int64            `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	State         FormerHome_State `protobuf:"varint,3,opt,name=state,proto3,enum=store.v1.FormerHome_State" json:"state,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FormerHome) Reset() {
+	*x = FormerHome{}
+	mi := &file_store_v1_regions_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FormerHome) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FormerHome) ProtoMessage() {}
+
+func (x *FormerHome) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_regions_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FormerHome.ProtoReflect.Descriptor instead.
+func (*FormerHome) Descriptor() ([]byte, []int) {
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *FormerHome) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *FormerHome) GetEpoch() int64 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
+func (x *FormerHome) GetState() FormerHome_State {
+	if x != nil {
+		return x.State
+	}
+	return FormerHome_STATE_UNSPECIFIED
+}
+
+type RegionExchangeRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The region and the history of the caller. If this cluster has a link to that region, it must have pinned that history.
+	Region  string `protobuf:"bytes,1,opt,name=region,proto3" json:"region,omitempty"`
+	History string `protobuf:"bytes,2,opt,name=history,proto3" json:"history,omitempty"`
+	// The caller's imports from this cluster.
+	Imports []*RegionImport `protobuf:"bytes,3,rep,name=imports,proto3" json:"imports,omitempty"`
+	// The homes that name this region; at most 10,000.
+	Homes []*GroupHome `protobuf:"bytes,4,rep,name=homes,proto3" json:"homes,omitempty"`
+	// The region that the caller means to reach.
+	Source        string `protobuf:"bytes,5,opt,name=source,proto3" json:"source,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RegionExchangeRequest) Reset() {
+	*x = RegionExchangeRequest{}
+	mi := &file_store_v1_regions_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RegionExchangeRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RegionExchangeRequest) ProtoMessage() {}
+
+func (x *RegionExchangeRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_regions_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RegionExchangeRequest.ProtoReflect.Descriptor instead.
+func (*RegionExchangeRequest) Descriptor() ([]byte, []int) {
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *RegionExchangeRequest) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *RegionExchangeRequest) GetHistory() string {
+	if x != nil {
+		return x.History
+	}
+	return ""
+}
+
+func (x *RegionExchangeRequest) GetImports() []*RegionImport {
+	if x != nil {
+		return x.Imports
+	}
+	return nil
+}
+
+func (x *RegionExchangeRequest) GetHomes() []*GroupHome {
+	if x != nil {
+		return x.Homes
+	}
+	return nil
+}
+
+func (x *RegionExchangeRequest) GetSource() string {
+	if x != nil {
+		return x.Source
+	}
+	return ""
+}
+
+type RegionExchangeResponse struct {
+	state   protoimpl.MessageState `protogen:"open.v1"`
+	Header  *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
+	History string                 `protobuf:"bytes,2,opt,name=history,proto3" json:"history,omitempty"`
+	// The homes that name the caller's region, or whose group the caller may read.
+	Homes         []*GroupHome `protobuf:"bytes,3,rep,name=homes,proto3" json:"homes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RegionExchangeResponse) Reset() {
+	*x = RegionExchangeResponse{}
+	mi := &file_store_v1_regions_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RegionExchangeResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RegionExchangeResponse) ProtoMessage() {}
+
+func (x *RegionExchangeResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_regions_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RegionExchangeResponse.ProtoReflect.Descriptor instead.
+func (*RegionExchangeResponse) Descriptor() ([]byte, []int) {
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *RegionExchangeResponse) GetHeader() *ResponseHeader {
+	if x != nil {
+		return x.Header
+	}
+	return nil
+}
+
+func (x *RegionExchangeResponse) GetHistory() string {
+	if x != nil {
+		return x.History
+	}
+	return ""
+}
+
+func (x *RegionExchangeResponse) GetHomes() []*GroupHome {
+	if x != nil {
+		return x.Homes
+	}
+	return nil
+}
+
 type RegionImport struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Namespace string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
@@ -378,7 +882,7 @@ type RegionImport struct {
 
 func (x *RegionImport) Reset() {
 	*x = RegionImport{}
-	mi := &file_store_v1_regions_proto_msgTypes[4]
+	mi := &file_store_v1_regions_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -390,7 +894,7 @@ func (x *RegionImport) String() string {
 func (*RegionImport) ProtoMessage() {}
 
 func (x *RegionImport) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[4]
+	mi := &file_store_v1_regions_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -403,7 +907,7 @@ func (x *RegionImport) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionImport.ProtoReflect.Descriptor instead.
 func (*RegionImport) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{4}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RegionImport) GetNamespace() string {
@@ -459,7 +963,7 @@ type CopyStatus struct {
 
 func (x *CopyStatus) Reset() {
 	*x = CopyStatus{}
-	mi := &file_store_v1_regions_proto_msgTypes[5]
+	mi := &file_store_v1_regions_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -471,7 +975,7 @@ func (x *CopyStatus) String() string {
 func (*CopyStatus) ProtoMessage() {}
 
 func (x *CopyStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[5]
+	mi := &file_store_v1_regions_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -484,7 +988,7 @@ func (x *CopyStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CopyStatus.ProtoReflect.Descriptor instead.
 func (*CopyStatus) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{5}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *CopyStatus) GetState() CopyStatus_State {
@@ -532,14 +1036,16 @@ type FailoverStatus struct {
 	// The targets that can never be used, and why.
 	Problems []string `protobuf:"bytes,5,rep,name=problems,proto3" json:"problems,omitempty"`
 	// The region is evacuated, but callers still get local instances, because no fresh region has healthy ones.
-	NotEvacuated  bool `protobuf:"varint,6,opt,name=not_evacuated,json=notEvacuated,proto3" json:"not_evacuated,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	NotEvacuated bool `protobuf:"varint,6,opt,name=not_evacuated,json=notEvacuated,proto3" json:"not_evacuated,omitempty"`
+	// The subsets that a traffic policy sends calls to, and that have no healthy instance here or in any target.
+	UnservedSubsets []string `protobuf:"bytes,7,rep,name=unserved_subsets,json=unservedSubsets,proto3" json:"unserved_subsets,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *FailoverStatus) Reset() {
 	*x = FailoverStatus{}
-	mi := &file_store_v1_regions_proto_msgTypes[6]
+	mi := &file_store_v1_regions_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -551,7 +1057,7 @@ func (x *FailoverStatus) String() string {
 func (*FailoverStatus) ProtoMessage() {}
 
 func (x *FailoverStatus) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[6]
+	mi := &file_store_v1_regions_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -564,7 +1070,7 @@ func (x *FailoverStatus) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use FailoverStatus.ProtoReflect.Descriptor instead.
 func (*FailoverStatus) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{6}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *FailoverStatus) GetNamespace() string {
@@ -609,6 +1115,13 @@ func (x *FailoverStatus) GetNotEvacuated() bool {
 	return false
 }
 
+func (x *FailoverStatus) GetUnservedSubsets() []string {
+	if x != nil {
+		return x.UnservedSubsets
+	}
+	return nil
+}
+
 type SetLinkRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// If it has no endpoints, the link must exist, and keeps its settings.
@@ -628,7 +1141,7 @@ type SetLinkRequest struct {
 
 func (x *SetLinkRequest) Reset() {
 	*x = SetLinkRequest{}
-	mi := &file_store_v1_regions_proto_msgTypes[7]
+	mi := &file_store_v1_regions_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -640,7 +1153,7 @@ func (x *SetLinkRequest) String() string {
 func (*SetLinkRequest) ProtoMessage() {}
 
 func (x *SetLinkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[7]
+	mi := &file_store_v1_regions_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -653,7 +1166,7 @@ func (x *SetLinkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLinkRequest.ProtoReflect.Descriptor instead.
 func (*SetLinkRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{7}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *SetLinkRequest) GetLink() *RegionLink {
@@ -710,7 +1223,7 @@ type SetLinkResponse struct {
 
 func (x *SetLinkResponse) Reset() {
 	*x = SetLinkResponse{}
-	mi := &file_store_v1_regions_proto_msgTypes[8]
+	mi := &file_store_v1_regions_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -722,7 +1235,7 @@ func (x *SetLinkResponse) String() string {
 func (*SetLinkResponse) ProtoMessage() {}
 
 func (x *SetLinkResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[8]
+	mi := &file_store_v1_regions_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -735,7 +1248,7 @@ func (x *SetLinkResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SetLinkResponse.ProtoReflect.Descriptor instead.
 func (*SetLinkResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{8}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *SetLinkResponse) GetHeader() *ResponseHeader {
@@ -801,7 +1314,7 @@ type CopyDifferences struct {
 
 func (x *CopyDifferences) Reset() {
 	*x = CopyDifferences{}
-	mi := &file_store_v1_regions_proto_msgTypes[9]
+	mi := &file_store_v1_regions_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -813,7 +1326,7 @@ func (x *CopyDifferences) String() string {
 func (*CopyDifferences) ProtoMessage() {}
 
 func (x *CopyDifferences) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[9]
+	mi := &file_store_v1_regions_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -826,7 +1339,7 @@ func (x *CopyDifferences) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CopyDifferences.ProtoReflect.Descriptor instead.
 func (*CopyDifferences) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{9}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *CopyDifferences) GetReplaced() []string {
@@ -903,7 +1416,7 @@ type RemoveLinkRequest struct {
 
 func (x *RemoveLinkRequest) Reset() {
 	*x = RemoveLinkRequest{}
-	mi := &file_store_v1_regions_proto_msgTypes[10]
+	mi := &file_store_v1_regions_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -915,7 +1428,7 @@ func (x *RemoveLinkRequest) String() string {
 func (*RemoveLinkRequest) ProtoMessage() {}
 
 func (x *RemoveLinkRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[10]
+	mi := &file_store_v1_regions_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -928,7 +1441,7 @@ func (x *RemoveLinkRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveLinkRequest.ProtoReflect.Descriptor instead.
 func (*RemoveLinkRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{10}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *RemoveLinkRequest) GetRegion() string {
@@ -954,7 +1467,7 @@ type RemoveLinkResponse struct {
 
 func (x *RemoveLinkResponse) Reset() {
 	*x = RemoveLinkResponse{}
-	mi := &file_store_v1_regions_proto_msgTypes[11]
+	mi := &file_store_v1_regions_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -966,7 +1479,7 @@ func (x *RemoveLinkResponse) String() string {
 func (*RemoveLinkResponse) ProtoMessage() {}
 
 func (x *RemoveLinkResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[11]
+	mi := &file_store_v1_regions_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -979,7 +1492,7 @@ func (x *RemoveLinkResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RemoveLinkResponse.ProtoReflect.Descriptor instead.
 func (*RemoveLinkResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{11}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *RemoveLinkResponse) GetHeader() *ResponseHeader {
@@ -1008,7 +1521,7 @@ type RegionImportRequest struct {
 
 func (x *RegionImportRequest) Reset() {
 	*x = RegionImportRequest{}
-	mi := &file_store_v1_regions_proto_msgTypes[12]
+	mi := &file_store_v1_regions_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1020,7 +1533,7 @@ func (x *RegionImportRequest) String() string {
 func (*RegionImportRequest) ProtoMessage() {}
 
 func (x *RegionImportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[12]
+	mi := &file_store_v1_regions_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1033,7 +1546,7 @@ func (x *RegionImportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionImportRequest.ProtoReflect.Descriptor instead.
 func (*RegionImportRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{12}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *RegionImportRequest) GetNamespace() string {
@@ -1088,7 +1601,7 @@ type RegionImportResponse struct {
 
 func (x *RegionImportResponse) Reset() {
 	*x = RegionImportResponse{}
-	mi := &file_store_v1_regions_proto_msgTypes[13]
+	mi := &file_store_v1_regions_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1100,7 +1613,7 @@ func (x *RegionImportResponse) String() string {
 func (*RegionImportResponse) ProtoMessage() {}
 
 func (x *RegionImportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[13]
+	mi := &file_store_v1_regions_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1113,7 +1626,7 @@ func (x *RegionImportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionImportResponse.ProtoReflect.Descriptor instead.
 func (*RegionImportResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{13}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *RegionImportResponse) GetHeader() *ResponseHeader {
@@ -1135,15 +1648,18 @@ type RegionDetachRequest struct {
 	// Namespace; empty means "default".
 	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
 	Region    string `protobuf:"bytes,2,opt,name=region,proto3" json:"region,omitempty"`
-	// As the import has them. `secret_groups` is ignored.
-	Selection     *RegionSelection `protobuf:"bytes,3,opt,name=selection,proto3" json:"selection,omitempty"`
+	// As the import has them. `secret_groups` is ignored. A group can also be one whose home has moved to that region, or with
+	// `split` from it.
+	Selection *RegionSelection `protobuf:"bytes,3,opt,name=selection,proto3" json:"selection,omitempty"`
+	// Both regions keep a writable group of their own.
+	Split         bool `protobuf:"varint,4,opt,name=split,proto3" json:"split,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RegionDetachRequest) Reset() {
 	*x = RegionDetachRequest{}
-	mi := &file_store_v1_regions_proto_msgTypes[14]
+	mi := &file_store_v1_regions_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1155,7 +1671,7 @@ func (x *RegionDetachRequest) String() string {
 func (*RegionDetachRequest) ProtoMessage() {}
 
 func (x *RegionDetachRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[14]
+	mi := &file_store_v1_regions_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1168,7 +1684,7 @@ func (x *RegionDetachRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionDetachRequest.ProtoReflect.Descriptor instead.
 func (*RegionDetachRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{14}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *RegionDetachRequest) GetNamespace() string {
@@ -1192,16 +1708,24 @@ func (x *RegionDetachRequest) GetSelection() *RegionSelection {
 	return nil
 }
 
+func (x *RegionDetachRequest) GetSplit() bool {
+	if x != nil {
+		return x.Split
+	}
+	return false
+}
+
 type RegionDetachResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Header        *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
+	Warnings      []string               `protobuf:"bytes,2,rep,name=warnings,proto3" json:"warnings,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *RegionDetachResponse) Reset() {
 	*x = RegionDetachResponse{}
-	mi := &file_store_v1_regions_proto_msgTypes[15]
+	mi := &file_store_v1_regions_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1213,7 +1737,7 @@ func (x *RegionDetachResponse) String() string {
 func (*RegionDetachResponse) ProtoMessage() {}
 
 func (x *RegionDetachResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[15]
+	mi := &file_store_v1_regions_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1226,12 +1750,19 @@ func (x *RegionDetachResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionDetachResponse.ProtoReflect.Descriptor instead.
 func (*RegionDetachResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{15}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *RegionDetachResponse) GetHeader() *ResponseHeader {
 	if x != nil {
 		return x.Header
+	}
+	return nil
+}
+
+func (x *RegionDetachResponse) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
 	}
 	return nil
 }
@@ -1250,7 +1781,7 @@ type RegionPauseRequest struct {
 
 func (x *RegionPauseRequest) Reset() {
 	*x = RegionPauseRequest{}
-	mi := &file_store_v1_regions_proto_msgTypes[16]
+	mi := &file_store_v1_regions_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1262,7 +1793,7 @@ func (x *RegionPauseRequest) String() string {
 func (*RegionPauseRequest) ProtoMessage() {}
 
 func (x *RegionPauseRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[16]
+	mi := &file_store_v1_regions_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1275,7 +1806,7 @@ func (x *RegionPauseRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionPauseRequest.ProtoReflect.Descriptor instead.
 func (*RegionPauseRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{16}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *RegionPauseRequest) GetNamespace() string {
@@ -1317,7 +1848,7 @@ type RegionPauseResponse struct {
 
 func (x *RegionPauseResponse) Reset() {
 	*x = RegionPauseResponse{}
-	mi := &file_store_v1_regions_proto_msgTypes[17]
+	mi := &file_store_v1_regions_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1329,7 +1860,7 @@ func (x *RegionPauseResponse) String() string {
 func (*RegionPauseResponse) ProtoMessage() {}
 
 func (x *RegionPauseResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[17]
+	mi := &file_store_v1_regions_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1342,7 +1873,7 @@ func (x *RegionPauseResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionPauseResponse.ProtoReflect.Descriptor instead.
 func (*RegionPauseResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{17}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *RegionPauseResponse) GetHeader() *ResponseHeader {
@@ -1369,7 +1900,7 @@ type EvacuateRequest struct {
 
 func (x *EvacuateRequest) Reset() {
 	*x = EvacuateRequest{}
-	mi := &file_store_v1_regions_proto_msgTypes[18]
+	mi := &file_store_v1_regions_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1381,7 +1912,7 @@ func (x *EvacuateRequest) String() string {
 func (*EvacuateRequest) ProtoMessage() {}
 
 func (x *EvacuateRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[18]
+	mi := &file_store_v1_regions_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1394,7 +1925,7 @@ func (x *EvacuateRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvacuateRequest.ProtoReflect.Descriptor instead.
 func (*EvacuateRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{18}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *EvacuateRequest) GetEvacuated() bool {
@@ -1413,7 +1944,7 @@ type EvacuateResponse struct {
 
 func (x *EvacuateResponse) Reset() {
 	*x = EvacuateResponse{}
-	mi := &file_store_v1_regions_proto_msgTypes[19]
+	mi := &file_store_v1_regions_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1425,7 +1956,7 @@ func (x *EvacuateResponse) String() string {
 func (*EvacuateResponse) ProtoMessage() {}
 
 func (x *EvacuateResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[19]
+	mi := &file_store_v1_regions_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1438,7 +1969,7 @@ func (x *EvacuateResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use EvacuateResponse.ProtoReflect.Descriptor instead.
 func (*EvacuateResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{19}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *EvacuateResponse) GetHeader() *ResponseHeader {
@@ -1461,7 +1992,7 @@ type RegionDescribeRequest struct {
 
 func (x *RegionDescribeRequest) Reset() {
 	*x = RegionDescribeRequest{}
-	mi := &file_store_v1_regions_proto_msgTypes[20]
+	mi := &file_store_v1_regions_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1473,7 +2004,7 @@ func (x *RegionDescribeRequest) String() string {
 func (*RegionDescribeRequest) ProtoMessage() {}
 
 func (x *RegionDescribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[20]
+	mi := &file_store_v1_regions_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1486,7 +2017,7 @@ func (x *RegionDescribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionDescribeRequest.ProtoReflect.Descriptor instead.
 func (*RegionDescribeRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{20}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *RegionDescribeRequest) GetNamespace() string {
@@ -1523,13 +2054,15 @@ type RegionDescribeResponse struct {
 	Schemas []*KnownCopy   `protobuf:"bytes,8,rep,name=schemas,proto3" json:"schemas,omitempty"`
 	// The selected services that have instances.
 	PopulatedServices []string `protobuf:"bytes,9,rep,name=populated_services,json=populatedServices,proto3" json:"populated_services,omitempty"`
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	// For each of `entries`, a checksum of its format, labels and description.
+	EntryAttributes []uint64 `protobuf:"fixed64,10,rep,packed,name=entry_attributes,json=entryAttributes,proto3" json:"entry_attributes,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *RegionDescribeResponse) Reset() {
 	*x = RegionDescribeResponse{}
-	mi := &file_store_v1_regions_proto_msgTypes[21]
+	mi := &file_store_v1_regions_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1541,7 +2074,7 @@ func (x *RegionDescribeResponse) String() string {
 func (*RegionDescribeResponse) ProtoMessage() {}
 
 func (x *RegionDescribeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[21]
+	mi := &file_store_v1_regions_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1554,7 +2087,7 @@ func (x *RegionDescribeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionDescribeResponse.ProtoReflect.Descriptor instead.
 func (*RegionDescribeResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{21}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *RegionDescribeResponse) GetHeader() *ResponseHeader {
@@ -1620,6 +2153,13 @@ func (x *RegionDescribeResponse) GetPopulatedServices() []string {
 	return nil
 }
 
+func (x *RegionDescribeResponse) GetEntryAttributes() []uint64 {
+	if x != nil {
+		return x.EntryAttributes
+	}
+	return nil
+}
+
 type RegionExportRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// These four fields are the same in all requests of a stream. The selection has either services or groups.
@@ -1644,7 +2184,7 @@ type RegionExportRequest struct {
 
 func (x *RegionExportRequest) Reset() {
 	*x = RegionExportRequest{}
-	mi := &file_store_v1_regions_proto_msgTypes[22]
+	mi := &file_store_v1_regions_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1656,7 +2196,7 @@ func (x *RegionExportRequest) String() string {
 func (*RegionExportRequest) ProtoMessage() {}
 
 func (x *RegionExportRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[22]
+	mi := &file_store_v1_regions_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1669,7 +2209,7 @@ func (x *RegionExportRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionExportRequest.ProtoReflect.Descriptor instead.
 func (*RegionExportRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{22}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *RegionExportRequest) GetNamespace() string {
@@ -1753,7 +2293,7 @@ type KnownCopy struct {
 
 func (x *KnownCopy) Reset() {
 	*x = KnownCopy{}
-	mi := &file_store_v1_regions_proto_msgTypes[23]
+	mi := &file_store_v1_regions_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1765,7 +2305,7 @@ func (x *KnownCopy) String() string {
 func (*KnownCopy) ProtoMessage() {}
 
 func (x *KnownCopy) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[23]
+	mi := &file_store_v1_regions_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1778,7 +2318,7 @@ func (x *KnownCopy) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use KnownCopy.ProtoReflect.Descriptor instead.
 func (*KnownCopy) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{23}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *KnownCopy) GetName() string {
@@ -1837,7 +2377,7 @@ type RegionExportResponse struct {
 
 func (x *RegionExportResponse) Reset() {
 	*x = RegionExportResponse{}
-	mi := &file_store_v1_regions_proto_msgTypes[24]
+	mi := &file_store_v1_regions_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1849,7 +2389,7 @@ func (x *RegionExportResponse) String() string {
 func (*RegionExportResponse) ProtoMessage() {}
 
 func (x *RegionExportResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[24]
+	mi := &file_store_v1_regions_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1862,7 +2402,7 @@ func (x *RegionExportResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RegionExportResponse.ProtoReflect.Descriptor instead.
 func (*RegionExportResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{24}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *RegionExportResponse) GetHeader() *ResponseHeader {
@@ -1940,7 +2480,7 @@ type ServiceCopyChange struct {
 
 func (x *ServiceCopyChange) Reset() {
 	*x = ServiceCopyChange{}
-	mi := &file_store_v1_regions_proto_msgTypes[25]
+	mi := &file_store_v1_regions_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1952,7 +2492,7 @@ func (x *ServiceCopyChange) String() string {
 func (*ServiceCopyChange) ProtoMessage() {}
 
 func (x *ServiceCopyChange) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_regions_proto_msgTypes[25]
+	mi := &file_store_v1_regions_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1965,7 +2505,7 @@ func (x *ServiceCopyChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServiceCopyChange.ProtoReflect.Descriptor instead.
 func (*ServiceCopyChange) Descriptor() ([]byte, []int) {
-	return file_store_v1_regions_proto_rawDescGZIP(), []int{25}
+	return file_store_v1_regions_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *ServiceCopyChange) GetService() string {
@@ -2029,7 +2569,7 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"\bservices\x18\x01 \x03(\tR\bservices\x12\x16\n" +
 	"\x06groups\x18\x02 \x03(\tR\x06groups\x12#\n" +
 	"\rsecret_groups\x18\x03 \x03(\tR\fsecretGroups\"\x15\n" +
-	"\x13RegionStatusRequest\"\xbf\x02\n" +
+	"\x13RegionStatusRequest\"\xbd\x03\n" +
 	"\x14RegionStatusResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12*\n" +
@@ -2037,7 +2577,46 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"\aimports\x18\x04 \x03(\v2\x16.store.v1.RegionImportR\aimports\x126\n" +
 	"\tfailovers\x18\x05 \x03(\v2\x18.store.v1.FailoverStatusR\tfailovers\x12\x1c\n" +
 	"\tevacuated\x18\x06 \x01(\bR\tevacuated\x12)\n" +
-	"\x10without_failover\x18\a \x01(\x05R\x0fwithoutFailover\"\xeb\x01\n" +
+	"\x10without_failover\x18\a \x01(\x05R\x0fwithoutFailover\x12@\n" +
+	"\x0fcopying_regions\x18\b \x03(\v2\x17.store.v1.CopyingRegionR\x0ecopyingRegions\x12:\n" +
+	"\rhome_problems\x18\t \x03(\v2\x15.store.v1.HomeProblemR\fhomeProblems\"\x81\x01\n" +
+	"\rCopyingRegion\x12\x16\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\x12&\n" +
+	"\x0flast_contact_ms\x18\x02 \x01(\x03R\rlastContactMs\x120\n" +
+	"\aimports\x18\x03 \x03(\v2\x16.store.v1.RegionImportR\aimports\"w\n" +
+	"\vHomeProblem\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
+	"\x05group\x18\x02 \x01(\tR\x05group\x12\x12\n" +
+	"\x04text\x18\x03 \x01(\tR\x04text\x12 \n" +
+	"\vunconfirmed\x18\x04 \x01(\bR\vunconfirmed\"\xb7\x01\n" +
+	"\tGroupHome\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
+	"\x05group\x18\x02 \x01(\tR\x05group\x12\x12\n" +
+	"\x04home\x18\x03 \x01(\tR\x04home\x12\x14\n" +
+	"\x05epoch\x18\x04 \x01(\x03R\x05epoch\x12\x1e\n" +
+	"\vmoved_at_ms\x18\x05 \x01(\x03R\tmovedAtMs\x12,\n" +
+	"\x06former\x18\x06 \x03(\v2\x14.store.v1.FormerHomeR\x06former\"\xdc\x01\n" +
+	"\n" +
+	"FormerHome\x12\x16\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\x12\x14\n" +
+	"\x05epoch\x18\x02 \x01(\x03R\x05epoch\x120\n" +
+	"\x05state\x18\x03 \x01(\x0e2\x1a.store.v1.FormerHome.StateR\x05state\"n\n" +
+	"\x05State\x12\x15\n" +
+	"\x11STATE_UNSPECIFIED\x10\x00\x12\x15\n" +
+	"\x11STATE_UNCONFIRMED\x10\x01\x12\x13\n" +
+	"\x0fSTATE_READ_ONLY\x10\x02\x12\x11\n" +
+	"\rSTATE_COPYING\x10\x03\x12\x0f\n" +
+	"\vSTATE_SPLIT\x10\x04\"\xbe\x01\n" +
+	"\x15RegionExchangeRequest\x12\x16\n" +
+	"\x06region\x18\x01 \x01(\tR\x06region\x12\x18\n" +
+	"\ahistory\x18\x02 \x01(\tR\ahistory\x120\n" +
+	"\aimports\x18\x03 \x03(\v2\x16.store.v1.RegionImportR\aimports\x12)\n" +
+	"\x05homes\x18\x04 \x03(\v2\x13.store.v1.GroupHomeR\x05homes\x12\x16\n" +
+	"\x06source\x18\x05 \x01(\tR\x06source\"\x8f\x01\n" +
+	"\x16RegionExchangeResponse\x120\n" +
+	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12\x18\n" +
+	"\ahistory\x18\x02 \x01(\tR\ahistory\x12)\n" +
+	"\x05homes\x18\x03 \x03(\v2\x13.store.v1.GroupHomeR\x05homes\"\xeb\x01\n" +
 	"\fRegionImport\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x127\n" +
@@ -2057,14 +2636,15 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"\vSTATE_FRESH\x10\x02\x12\x0f\n" +
 	"\vSTATE_STALE\x10\x03\x12\x10\n" +
 	"\fSTATE_PAUSED\x10\x04B\t\n" +
-	"\a_age_ms\"\xd6\x01\n" +
+	"\a_age_ms\"\x81\x02\n" +
 	"\x0eFailoverStatus\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
 	"\aservice\x18\x02 \x01(\tR\aservice\x12\x18\n" +
 	"\atargets\x18\x03 \x03(\tR\atargets\x121\n" +
 	"\x06active\x18\x04 \x01(\v2\x19.store.v1.ServiceFailoverR\x06active\x12\x1a\n" +
 	"\bproblems\x18\x05 \x03(\tR\bproblems\x12#\n" +
-	"\rnot_evacuated\x18\x06 \x01(\bR\fnotEvacuated\"\xb4\x01\n" +
+	"\rnot_evacuated\x18\x06 \x01(\bR\fnotEvacuated\x12)\n" +
+	"\x10unserved_subsets\x18\a \x03(\tR\x0funservedSubsets\"\xb4\x01\n" +
 	"\x0eSetLinkRequest\x12(\n" +
 	"\x04link\x18\x01 \x01(\v2\x14.store.v1.RegionLinkR\x04link\x12\x16\n" +
 	"\x06accept\x18\x02 \x01(\bR\x06accept\x12\x17\n" +
@@ -2106,13 +2686,15 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"\x0foverride_reason\x18\x06 \x01(\tR\x0eoverrideReason\"\x85\x01\n" +
 	"\x14RegionImportResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12;\n" +
-	"\vdifferences\x18\x02 \x01(\v2\x19.store.v1.CopyDifferencesR\vdifferences\"\x84\x01\n" +
+	"\vdifferences\x18\x02 \x01(\v2\x19.store.v1.CopyDifferencesR\vdifferences\"\x9a\x01\n" +
 	"\x13RegionDetachRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x127\n" +
-	"\tselection\x18\x03 \x01(\v2\x19.store.v1.RegionSelectionR\tselection\"H\n" +
+	"\tselection\x18\x03 \x01(\v2\x19.store.v1.RegionSelectionR\tselection\x12\x14\n" +
+	"\x05split\x18\x04 \x01(\bR\x05split\"d\n" +
 	"\x14RegionDetachResponse\x120\n" +
-	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\"\x89\x01\n" +
+	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12\x1a\n" +
+	"\bwarnings\x18\x02 \x03(\tR\bwarnings\"\x89\x01\n" +
 	"\x12RegionPauseRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12%\n" +
@@ -2131,7 +2713,7 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x127\n" +
 	"\tselection\x18\x02 \x01(\v2\x19.store.v1.RegionSelectionR\tselection\x12\x1d\n" +
 	"\n" +
-	"check_only\x18\x03 \x01(\bR\tcheckOnly\"\xec\x02\n" +
+	"check_only\x18\x03 \x01(\bR\tcheckOnly\"\x97\x03\n" +
 	"\x16RegionDescribeResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x18\n" +
@@ -2141,7 +2723,9 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"\x0einstance_bytes\x18\x06 \x01(\x03R\rinstanceBytes\x12/\n" +
 	"\aentries\x18\a \x03(\v2\x15.store.v1.ConfigEntryR\aentries\x12-\n" +
 	"\aschemas\x18\b \x03(\v2\x13.store.v1.KnownCopyR\aschemas\x12-\n" +
-	"\x12populated_services\x18\t \x03(\tR\x11populatedServices\"\xd3\x03\n" +
+	"\x12populated_services\x18\t \x03(\tR\x11populatedServices\x12)\n" +
+	"\x10entry_attributes\x18\n" +
+	" \x03(\x06R\x0fentryAttributes\"\xd3\x03\n" +
 	"\x13RegionExportRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12\x18\n" +
@@ -2178,7 +2762,7 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"\aremoved\x18\x03 \x03(\v2\x15.store.v1.InstanceRefR\aremoved\x12\x14\n" +
 	"\x05whole\x18\x04 \x01(\bR\x05whole\x12\x1c\n" +
 	"\tcontinues\x18\x05 \x01(\bR\tcontinues\x12\x18\n" +
-	"\adeleted\x18\x06 \x01(\bR\adeleted2\x92\x05\n" +
+	"\adeleted\x18\x06 \x01(\bR\adeleted2\xe1\x05\n" +
 	"\aRegions\x12G\n" +
 	"\x06Status\x12\x1d.store.v1.RegionStatusRequest\x1a\x1e.store.v1.RegionStatusResponse\x12>\n" +
 	"\aSetLink\x12\x18.store.v1.SetLinkRequest\x1a\x19.store.v1.SetLinkResponse\x12G\n" +
@@ -2189,7 +2773,8 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"\x05Pause\x12\x1c.store.v1.RegionPauseRequest\x1a\x1d.store.v1.RegionPauseResponse\x12A\n" +
 	"\bEvacuate\x12\x19.store.v1.EvacuateRequest\x1a\x1a.store.v1.EvacuateResponse\x12M\n" +
 	"\bDescribe\x12\x1f.store.v1.RegionDescribeRequest\x1a .store.v1.RegionDescribeResponse\x12K\n" +
-	"\x06Export\x12\x1d.store.v1.RegionExportRequest\x1a\x1e.store.v1.RegionExportResponse(\x010\x01B\x14\n" +
+	"\x06Export\x12\x1d.store.v1.RegionExportRequest\x1a\x1e.store.v1.RegionExportResponse(\x010\x01\x12M\n" +
+	"\bExchange\x12\x1f.store.v1.RegionExchangeRequest\x1a .store.v1.RegionExchangeResponseB\x14\n" +
 	"\x10dev.store.api.v1P\x01b\x06proto3"
 
 var (
@@ -2204,105 +2789,123 @@ func file_store_v1_regions_proto_rawDescGZIP() []byte {
 	return file_store_v1_regions_proto_rawDescData
 }
 
-var file_store_v1_regions_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_store_v1_regions_proto_msgTypes = make([]protoimpl.MessageInfo, 27)
+var file_store_v1_regions_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_store_v1_regions_proto_msgTypes = make([]protoimpl.MessageInfo, 33)
 var file_store_v1_regions_proto_goTypes = []any{
-	(CopyStatus_State)(0),          // 0: store.v1.CopyStatus.State
-	(*RegionLink)(nil),             // 1: store.v1.RegionLink
-	(*RegionSelection)(nil),        // 2: store.v1.RegionSelection
-	(*RegionStatusRequest)(nil),    // 3: store.v1.RegionStatusRequest
-	(*RegionStatusResponse)(nil),   // 4: store.v1.RegionStatusResponse
-	(*RegionImport)(nil),           // 5: store.v1.RegionImport
-	(*CopyStatus)(nil),             // 6: store.v1.CopyStatus
-	(*FailoverStatus)(nil),         // 7: store.v1.FailoverStatus
-	(*SetLinkRequest)(nil),         // 8: store.v1.SetLinkRequest
-	(*SetLinkResponse)(nil),        // 9: store.v1.SetLinkResponse
-	(*CopyDifferences)(nil),        // 10: store.v1.CopyDifferences
-	(*RemoveLinkRequest)(nil),      // 11: store.v1.RemoveLinkRequest
-	(*RemoveLinkResponse)(nil),     // 12: store.v1.RemoveLinkResponse
-	(*RegionImportRequest)(nil),    // 13: store.v1.RegionImportRequest
-	(*RegionImportResponse)(nil),   // 14: store.v1.RegionImportResponse
-	(*RegionDetachRequest)(nil),    // 15: store.v1.RegionDetachRequest
-	(*RegionDetachResponse)(nil),   // 16: store.v1.RegionDetachResponse
-	(*RegionPauseRequest)(nil),     // 17: store.v1.RegionPauseRequest
-	(*RegionPauseResponse)(nil),    // 18: store.v1.RegionPauseResponse
-	(*EvacuateRequest)(nil),        // 19: store.v1.EvacuateRequest
-	(*EvacuateResponse)(nil),       // 20: store.v1.EvacuateResponse
-	(*RegionDescribeRequest)(nil),  // 21: store.v1.RegionDescribeRequest
-	(*RegionDescribeResponse)(nil), // 22: store.v1.RegionDescribeResponse
-	(*RegionExportRequest)(nil),    // 23: store.v1.RegionExportRequest
-	(*KnownCopy)(nil),              // 24: store.v1.KnownCopy
-	(*RegionExportResponse)(nil),   // 25: store.v1.RegionExportResponse
-	(*ServiceCopyChange)(nil),      // 26: store.v1.ServiceCopyChange
-	nil,                            // 27: store.v1.RegionExportRequest.ReleasesEntry
-	(*ResponseHeader)(nil),         // 28: store.v1.ResponseHeader
-	(*ServiceFailover)(nil),        // 29: store.v1.ServiceFailover
-	(*ConfigEntry)(nil),            // 30: store.v1.ConfigEntry
-	(*ConfigKey)(nil),              // 31: store.v1.ConfigKey
-	(*ConfigSchema)(nil),           // 32: store.v1.ConfigSchema
-	(*Instance)(nil),               // 33: store.v1.Instance
-	(*InstanceRef)(nil),            // 34: store.v1.InstanceRef
-	(*ConfigRegionRelease)(nil),    // 35: store.v1.ConfigRegionRelease
+	(FormerHome_State)(0),          // 0: store.v1.FormerHome.State
+	(CopyStatus_State)(0),          // 1: store.v1.CopyStatus.State
+	(*RegionLink)(nil),             // 2: store.v1.RegionLink
+	(*RegionSelection)(nil),        // 3: store.v1.RegionSelection
+	(*RegionStatusRequest)(nil),    // 4: store.v1.RegionStatusRequest
+	(*RegionStatusResponse)(nil),   // 5: store.v1.RegionStatusResponse
+	(*CopyingRegion)(nil),          // 6: store.v1.CopyingRegion
+	(*HomeProblem)(nil),            // 7: store.v1.HomeProblem
+	(*GroupHome)(nil),              // 8: store.v1.GroupHome
+	(*FormerHome)(nil),             // 9: store.v1.FormerHome
+	(*RegionExchangeRequest)(nil),  // 10: store.v1.RegionExchangeRequest
+	(*RegionExchangeResponse)(nil), // 11: store.v1.RegionExchangeResponse
+	(*RegionImport)(nil),           // 12: store.v1.RegionImport
+	(*CopyStatus)(nil),             // 13: store.v1.CopyStatus
+	(*FailoverStatus)(nil),         // 14: store.v1.FailoverStatus
+	(*SetLinkRequest)(nil),         // 15: store.v1.SetLinkRequest
+	(*SetLinkResponse)(nil),        // 16: store.v1.SetLinkResponse
+	(*CopyDifferences)(nil),        // 17: store.v1.CopyDifferences
+	(*RemoveLinkRequest)(nil),      // 18: store.v1.RemoveLinkRequest
+	(*RemoveLinkResponse)(nil),     // 19: store.v1.RemoveLinkResponse
+	(*RegionImportRequest)(nil),    // 20: store.v1.RegionImportRequest
+	(*RegionImportResponse)(nil),   // 21: store.v1.RegionImportResponse
+	(*RegionDetachRequest)(nil),    // 22: store.v1.RegionDetachRequest
+	(*RegionDetachResponse)(nil),   // 23: store.v1.RegionDetachResponse
+	(*RegionPauseRequest)(nil),     // 24: store.v1.RegionPauseRequest
+	(*RegionPauseResponse)(nil),    // 25: store.v1.RegionPauseResponse
+	(*EvacuateRequest)(nil),        // 26: store.v1.EvacuateRequest
+	(*EvacuateResponse)(nil),       // 27: store.v1.EvacuateResponse
+	(*RegionDescribeRequest)(nil),  // 28: store.v1.RegionDescribeRequest
+	(*RegionDescribeResponse)(nil), // 29: store.v1.RegionDescribeResponse
+	(*RegionExportRequest)(nil),    // 30: store.v1.RegionExportRequest
+	(*KnownCopy)(nil),              // 31: store.v1.KnownCopy
+	(*RegionExportResponse)(nil),   // 32: store.v1.RegionExportResponse
+	(*ServiceCopyChange)(nil),      // 33: store.v1.ServiceCopyChange
+	nil,                            // 34: store.v1.RegionExportRequest.ReleasesEntry
+	(*ResponseHeader)(nil),         // 35: store.v1.ResponseHeader
+	(*ServiceFailover)(nil),        // 36: store.v1.ServiceFailover
+	(*ConfigEntry)(nil),            // 37: store.v1.ConfigEntry
+	(*ConfigKey)(nil),              // 38: store.v1.ConfigKey
+	(*ConfigSchema)(nil),           // 39: store.v1.ConfigSchema
+	(*Instance)(nil),               // 40: store.v1.Instance
+	(*InstanceRef)(nil),            // 41: store.v1.InstanceRef
+	(*ConfigRegionRelease)(nil),    // 42: store.v1.ConfigRegionRelease
 }
 var file_store_v1_regions_proto_depIdxs = []int32{
-	28, // 0: store.v1.RegionStatusResponse.header:type_name -> store.v1.ResponseHeader
-	1,  // 1: store.v1.RegionStatusResponse.links:type_name -> store.v1.RegionLink
-	5,  // 2: store.v1.RegionStatusResponse.imports:type_name -> store.v1.RegionImport
-	7,  // 3: store.v1.RegionStatusResponse.failovers:type_name -> store.v1.FailoverStatus
-	2,  // 4: store.v1.RegionImport.selection:type_name -> store.v1.RegionSelection
-	6,  // 5: store.v1.RegionImport.services:type_name -> store.v1.CopyStatus
-	6,  // 6: store.v1.RegionImport.configuration:type_name -> store.v1.CopyStatus
-	0,  // 7: store.v1.CopyStatus.state:type_name -> store.v1.CopyStatus.State
-	29, // 8: store.v1.FailoverStatus.active:type_name -> store.v1.ServiceFailover
-	1,  // 9: store.v1.SetLinkRequest.link:type_name -> store.v1.RegionLink
-	28, // 10: store.v1.SetLinkResponse.header:type_name -> store.v1.ResponseHeader
-	10, // 11: store.v1.SetLinkResponse.differences:type_name -> store.v1.CopyDifferences
-	28, // 12: store.v1.RemoveLinkResponse.header:type_name -> store.v1.ResponseHeader
-	2,  // 13: store.v1.RegionImportRequest.selection:type_name -> store.v1.RegionSelection
-	28, // 14: store.v1.RegionImportResponse.header:type_name -> store.v1.ResponseHeader
-	10, // 15: store.v1.RegionImportResponse.differences:type_name -> store.v1.CopyDifferences
-	2,  // 16: store.v1.RegionDetachRequest.selection:type_name -> store.v1.RegionSelection
-	28, // 17: store.v1.RegionDetachResponse.header:type_name -> store.v1.ResponseHeader
-	28, // 18: store.v1.RegionPauseResponse.header:type_name -> store.v1.ResponseHeader
-	28, // 19: store.v1.EvacuateResponse.header:type_name -> store.v1.ResponseHeader
-	2,  // 20: store.v1.RegionDescribeRequest.selection:type_name -> store.v1.RegionSelection
-	28, // 21: store.v1.RegionDescribeResponse.header:type_name -> store.v1.ResponseHeader
-	30, // 22: store.v1.RegionDescribeResponse.entries:type_name -> store.v1.ConfigEntry
-	24, // 23: store.v1.RegionDescribeResponse.schemas:type_name -> store.v1.KnownCopy
-	2,  // 24: store.v1.RegionExportRequest.selection:type_name -> store.v1.RegionSelection
-	24, // 25: store.v1.RegionExportRequest.known:type_name -> store.v1.KnownCopy
-	27, // 26: store.v1.RegionExportRequest.releases:type_name -> store.v1.RegionExportRequest.ReleasesEntry
-	28, // 27: store.v1.RegionExportResponse.header:type_name -> store.v1.ResponseHeader
-	26, // 28: store.v1.RegionExportResponse.services:type_name -> store.v1.ServiceCopyChange
-	30, // 29: store.v1.RegionExportResponse.entries:type_name -> store.v1.ConfigEntry
-	31, // 30: store.v1.RegionExportResponse.absent:type_name -> store.v1.ConfigKey
-	32, // 31: store.v1.RegionExportResponse.schemas:type_name -> store.v1.ConfigSchema
-	33, // 32: store.v1.ServiceCopyChange.instances:type_name -> store.v1.Instance
-	34, // 33: store.v1.ServiceCopyChange.removed:type_name -> store.v1.InstanceRef
-	35, // 34: store.v1.RegionExportRequest.ReleasesEntry.value:type_name -> store.v1.ConfigRegionRelease
-	3,  // 35: store.v1.Regions.Status:input_type -> store.v1.RegionStatusRequest
-	8,  // 36: store.v1.Regions.SetLink:input_type -> store.v1.SetLinkRequest
-	11, // 37: store.v1.Regions.RemoveLink:input_type -> store.v1.RemoveLinkRequest
-	13, // 38: store.v1.Regions.Import:input_type -> store.v1.RegionImportRequest
-	15, // 39: store.v1.Regions.Detach:input_type -> store.v1.RegionDetachRequest
-	17, // 40: store.v1.Regions.Pause:input_type -> store.v1.RegionPauseRequest
-	19, // 41: store.v1.Regions.Evacuate:input_type -> store.v1.EvacuateRequest
-	21, // 42: store.v1.Regions.Describe:input_type -> store.v1.RegionDescribeRequest
-	23, // 43: store.v1.Regions.Export:input_type -> store.v1.RegionExportRequest
-	4,  // 44: store.v1.Regions.Status:output_type -> store.v1.RegionStatusResponse
-	9,  // 45: store.v1.Regions.SetLink:output_type -> store.v1.SetLinkResponse
-	12, // 46: store.v1.Regions.RemoveLink:output_type -> store.v1.RemoveLinkResponse
-	14, // 47: store.v1.Regions.Import:output_type -> store.v1.RegionImportResponse
-	16, // 48: store.v1.Regions.Detach:output_type -> store.v1.RegionDetachResponse
-	18, // 49: store.v1.Regions.Pause:output_type -> store.v1.RegionPauseResponse
-	20, // 50: store.v1.Regions.Evacuate:output_type -> store.v1.EvacuateResponse
-	22, // 51: store.v1.Regions.Describe:output_type -> store.v1.RegionDescribeResponse
-	25, // 52: store.v1.Regions.Export:output_type -> store.v1.RegionExportResponse
-	44, // [44:53] is the sub-list for method output_type
-	35, // [35:44] is the sub-list for method input_type
-	35, // [35:35] is the sub-list for extension type_name
-	35, // [35:35] is the sub-list for extension extendee
-	0,  // [0:35] is the sub-list for field type_name
+	35, // 0: store.v1.RegionStatusResponse.header:type_name -> store.v1.ResponseHeader
+	2,  // 1: store.v1.RegionStatusResponse.links:type_name -> store.v1.RegionLink
+	12, // 2: store.v1.RegionStatusResponse.imports:type_name -> store.v1.RegionImport
+	14, // 3: store.v1.RegionStatusResponse.failovers:type_name -> store.v1.FailoverStatus
+	6,  // 4: store.v1.RegionStatusResponse.copying_regions:type_name -> store.v1.CopyingRegion
+	7,  // 5: store.v1.RegionStatusResponse.home_problems:type_name -> store.v1.HomeProblem
+	12, // 6: store.v1.CopyingRegion.imports:type_name -> store.v1.RegionImport
+	9,  // 7: store.v1.GroupHome.former:type_name -> store.v1.FormerHome
+	0,  // 8: store.v1.FormerHome.state:type_name -> store.v1.FormerHome.State
+	12, // 9: store.v1.RegionExchangeRequest.imports:type_name -> store.v1.RegionImport
+	8,  // 10: store.v1.RegionExchangeRequest.homes:type_name -> store.v1.GroupHome
+	35, // 11: store.v1.RegionExchangeResponse.header:type_name -> store.v1.ResponseHeader
+	8,  // 12: store.v1.RegionExchangeResponse.homes:type_name -> store.v1.GroupHome
+	3,  // 13: store.v1.RegionImport.selection:type_name -> store.v1.RegionSelection
+	13, // 14: store.v1.RegionImport.services:type_name -> store.v1.CopyStatus
+	13, // 15: store.v1.RegionImport.configuration:type_name -> store.v1.CopyStatus
+	1,  // 16: store.v1.CopyStatus.state:type_name -> store.v1.CopyStatus.State
+	36, // 17: store.v1.FailoverStatus.active:type_name -> store.v1.ServiceFailover
+	2,  // 18: store.v1.SetLinkRequest.link:type_name -> store.v1.RegionLink
+	35, // 19: store.v1.SetLinkResponse.header:type_name -> store.v1.ResponseHeader
+	17, // 20: store.v1.SetLinkResponse.differences:type_name -> store.v1.CopyDifferences
+	35, // 21: store.v1.RemoveLinkResponse.header:type_name -> store.v1.ResponseHeader
+	3,  // 22: store.v1.RegionImportRequest.selection:type_name -> store.v1.RegionSelection
+	35, // 23: store.v1.RegionImportResponse.header:type_name -> store.v1.ResponseHeader
+	17, // 24: store.v1.RegionImportResponse.differences:type_name -> store.v1.CopyDifferences
+	3,  // 25: store.v1.RegionDetachRequest.selection:type_name -> store.v1.RegionSelection
+	35, // 26: store.v1.RegionDetachResponse.header:type_name -> store.v1.ResponseHeader
+	35, // 27: store.v1.RegionPauseResponse.header:type_name -> store.v1.ResponseHeader
+	35, // 28: store.v1.EvacuateResponse.header:type_name -> store.v1.ResponseHeader
+	3,  // 29: store.v1.RegionDescribeRequest.selection:type_name -> store.v1.RegionSelection
+	35, // 30: store.v1.RegionDescribeResponse.header:type_name -> store.v1.ResponseHeader
+	37, // 31: store.v1.RegionDescribeResponse.entries:type_name -> store.v1.ConfigEntry
+	31, // 32: store.v1.RegionDescribeResponse.schemas:type_name -> store.v1.KnownCopy
+	3,  // 33: store.v1.RegionExportRequest.selection:type_name -> store.v1.RegionSelection
+	31, // 34: store.v1.RegionExportRequest.known:type_name -> store.v1.KnownCopy
+	34, // 35: store.v1.RegionExportRequest.releases:type_name -> store.v1.RegionExportRequest.ReleasesEntry
+	35, // 36: store.v1.RegionExportResponse.header:type_name -> store.v1.ResponseHeader
+	33, // 37: store.v1.RegionExportResponse.services:type_name -> store.v1.ServiceCopyChange
+	37, // 38: store.v1.RegionExportResponse.entries:type_name -> store.v1.ConfigEntry
+	38, // 39: store.v1.RegionExportResponse.absent:type_name -> store.v1.ConfigKey
+	39, // 40: store.v1.RegionExportResponse.schemas:type_name -> store.v1.ConfigSchema
+	40, // 41: store.v1.ServiceCopyChange.instances:type_name -> store.v1.Instance
+	41, // 42: store.v1.ServiceCopyChange.removed:type_name -> store.v1.InstanceRef
+	42, // 43: store.v1.RegionExportRequest.ReleasesEntry.value:type_name -> store.v1.ConfigRegionRelease
+	4,  // 44: store.v1.Regions.Status:input_type -> store.v1.RegionStatusRequest
+	15, // 45: store.v1.Regions.SetLink:input_type -> store.v1.SetLinkRequest
+	18, // 46: store.v1.Regions.RemoveLink:input_type -> store.v1.RemoveLinkRequest
+	20, // 47: store.v1.Regions.Import:input_type -> store.v1.RegionImportRequest
+	22, // 48: store.v1.Regions.Detach:input_type -> store.v1.RegionDetachRequest
+	24, // 49: store.v1.Regions.Pause:input_type -> store.v1.RegionPauseRequest
+	26, // 50: store.v1.Regions.Evacuate:input_type -> store.v1.EvacuateRequest
+	28, // 51: store.v1.Regions.Describe:input_type -> store.v1.RegionDescribeRequest
+	30, // 52: store.v1.Regions.Export:input_type -> store.v1.RegionExportRequest
+	10, // 53: store.v1.Regions.Exchange:input_type -> store.v1.RegionExchangeRequest
+	5,  // 54: store.v1.Regions.Status:output_type -> store.v1.RegionStatusResponse
+	16, // 55: store.v1.Regions.SetLink:output_type -> store.v1.SetLinkResponse
+	19, // 56: store.v1.Regions.RemoveLink:output_type -> store.v1.RemoveLinkResponse
+	21, // 57: store.v1.Regions.Import:output_type -> store.v1.RegionImportResponse
+	23, // 58: store.v1.Regions.Detach:output_type -> store.v1.RegionDetachResponse
+	25, // 59: store.v1.Regions.Pause:output_type -> store.v1.RegionPauseResponse
+	27, // 60: store.v1.Regions.Evacuate:output_type -> store.v1.EvacuateResponse
+	29, // 61: store.v1.Regions.Describe:output_type -> store.v1.RegionDescribeResponse
+	32, // 62: store.v1.Regions.Export:output_type -> store.v1.RegionExportResponse
+	11, // 63: store.v1.Regions.Exchange:output_type -> store.v1.RegionExchangeResponse
+	54, // [54:64] is the sub-list for method output_type
+	44, // [44:54] is the sub-list for method input_type
+	44, // [44:44] is the sub-list for extension type_name
+	44, // [44:44] is the sub-list for extension extendee
+	0,  // [0:44] is the sub-list for field type_name
 }
 
 func init() { file_store_v1_regions_proto_init() }
@@ -2313,14 +2916,14 @@ func file_store_v1_regions_proto_init() {
 	file_store_v1_common_proto_init()
 	file_store_v1_config_proto_init()
 	file_store_v1_discovery_proto_init()
-	file_store_v1_regions_proto_msgTypes[5].OneofWrappers = []any{}
+	file_store_v1_regions_proto_msgTypes[11].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_store_v1_regions_proto_rawDesc), len(file_store_v1_regions_proto_rawDesc)),
-			NumEnums:      1,
-			NumMessages:   27,
+			NumEnums:      2,
+			NumMessages:   33,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

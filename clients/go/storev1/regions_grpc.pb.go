@@ -34,6 +34,7 @@ const (
 	Regions_Evacuate_FullMethodName   = "/store.v1.Regions/Evacuate"
 	Regions_Describe_FullMethodName   = "/store.v1.Regions/Describe"
 	Regions_Export_FullMethodName     = "/store.v1.Regions/Export"
+	Regions_Exchange_FullMethodName   = "/store.v1.Regions/Exchange"
 )
 
 // RegionsClient is the client API for Regions service.
@@ -51,8 +52,8 @@ type RegionsClient interface {
 	RemoveLink(ctx context.Context, in *RemoveLinkRequest, opts ...grpc.CallOption) (*RemoveLinkResponse, error)
 	// Adds services and groups to an import. It also needs MANAGE on them. The leader copies them afterwards.
 	Import(ctx context.Context, in *RegionImportRequest, opts ...grpc.CallOption) (*RegionImportResponse, error)
-	// Removes services and groups from an import, without asking the source. The groups keep their entries and become writable.
-	// The copies of the services are deleted.
+	// Removes services and groups from an import, without asking the source. The groups keep their entries, and this region
+	// becomes their home: the source refuses writes to them once it learns of that. The copies of the services are deleted.
 	Detach(ctx context.Context, in *RegionDetachRequest, opts ...grpc.CallOption) (*RegionDetachResponse, error)
 	// Stops or continues the copying of configuration. Services are still copied.
 	Pause(ctx context.Context, in *RegionPauseRequest, opts ...grpc.CallOption) (*RegionPauseResponse, error)
@@ -68,6 +69,9 @@ type RegionsClient interface {
 	// applying a round, the copy has every write that was acknowledged before the round's first request was sent. If nothing
 	// differs, the response waits for a change, for up to 2 s.
 	Export(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[RegionExportRequest, RegionExportResponse], error)
+	// Called by other clusters every 2 s: reports the caller's copies, and exchanges the homes of detached groups. It can make a
+	// group read-only, so it needs a role named link-REGION, for the caller's region, or MANAGE on CLUSTER.
+	Exchange(ctx context.Context, in *RegionExchangeRequest, opts ...grpc.CallOption) (*RegionExchangeResponse, error)
 }
 
 type regionsClient struct {
@@ -171,6 +175,16 @@ func (c *regionsClient) Export(ctx context.Context, opts ...grpc.CallOption) (gr
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Regions_ExportClient = grpc.BidiStreamingClient[RegionExportRequest, RegionExportResponse]
 
+func (c *regionsClient) Exchange(ctx context.Context, in *RegionExchangeRequest, opts ...grpc.CallOption) (*RegionExchangeResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(RegionExchangeResponse)
+	err := c.cc.Invoke(ctx, Regions_Exchange_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // RegionsServer is the server API for Regions service.
 // All implementations must embed UnimplementedRegionsServer
 // for forward compatibility.
@@ -186,8 +200,8 @@ type RegionsServer interface {
 	RemoveLink(context.Context, *RemoveLinkRequest) (*RemoveLinkResponse, error)
 	// Adds services and groups to an import. It also needs MANAGE on them. The leader copies them afterwards.
 	Import(context.Context, *RegionImportRequest) (*RegionImportResponse, error)
-	// Removes services and groups from an import, without asking the source. The groups keep their entries and become writable.
-	// The copies of the services are deleted.
+	// Removes services and groups from an import, without asking the source. The groups keep their entries, and this region
+	// becomes their home: the source refuses writes to them once it learns of that. The copies of the services are deleted.
 	Detach(context.Context, *RegionDetachRequest) (*RegionDetachResponse, error)
 	// Stops or continues the copying of configuration. Services are still copied.
 	Pause(context.Context, *RegionPauseRequest) (*RegionPauseResponse, error)
@@ -203,6 +217,9 @@ type RegionsServer interface {
 	// applying a round, the copy has every write that was acknowledged before the round's first request was sent. If nothing
 	// differs, the response waits for a change, for up to 2 s.
 	Export(grpc.BidiStreamingServer[RegionExportRequest, RegionExportResponse]) error
+	// Called by other clusters every 2 s: reports the caller's copies, and exchanges the homes of detached groups. It can make a
+	// group read-only, so it needs a role named link-REGION, for the caller's region, or MANAGE on CLUSTER.
+	Exchange(context.Context, *RegionExchangeRequest) (*RegionExchangeResponse, error)
 	mustEmbedUnimplementedRegionsServer()
 }
 
@@ -239,6 +256,9 @@ func (UnimplementedRegionsServer) Describe(context.Context, *RegionDescribeReque
 }
 func (UnimplementedRegionsServer) Export(grpc.BidiStreamingServer[RegionExportRequest, RegionExportResponse]) error {
 	return status.Error(codes.Unimplemented, "method Export not implemented")
+}
+func (UnimplementedRegionsServer) Exchange(context.Context, *RegionExchangeRequest) (*RegionExchangeResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Exchange not implemented")
 }
 func (UnimplementedRegionsServer) mustEmbedUnimplementedRegionsServer() {}
 func (UnimplementedRegionsServer) testEmbeddedByValue()                 {}
@@ -412,6 +432,24 @@ func _Regions_Export_Handler(srv interface{}, stream grpc.ServerStream) error {
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Regions_ExportServer = grpc.BidiStreamingServer[RegionExportRequest, RegionExportResponse]
 
+func _Regions_Exchange_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(RegionExchangeRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RegionsServer).Exchange(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Regions_Exchange_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RegionsServer).Exchange(ctx, req.(*RegionExchangeRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Regions_ServiceDesc is the grpc.ServiceDesc for Regions service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -450,6 +488,10 @@ var Regions_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Describe",
 			Handler:    _Regions_Describe_Handler,
+		},
+		{
+			MethodName: "Exchange",
+			Handler:    _Regions_Exchange_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

@@ -204,7 +204,8 @@ type TrafficPolicy struct {
 	Ejection   *TrafficEjection `protobuf:"bytes,8,opt,name=ejection,proto3" json:"ejection,omitempty"`
 	// Zones to fail over to when the caller's own has too few healthy instances, in this order; then all others.
 	FailoverZones []string `protobuf:"bytes,9,rep,name=failover_zones,json=failoverZones,proto3" json:"failover_zones,omitempty"`
-	// Slow start: a new instance reaches its full weight after this time, at most an hour; 0 means immediately.
+	// Slow start: a new instance reaches its full weight after this time, at most an hour. 0 means 10 s in the client
+	// libraries, and at once in proxies.
 	SlowStartMs int64 `protobuf:"varint,10,opt,name=slow_start_ms,json=slowStartMs,proto3" json:"slow_start_ms,omitempty"`
 	// TLS between applications. Applied by xDS clients; see docs/guides/xds.md.
 	Tls *TrafficTls `protobuf:"bytes,11,opt,name=tls,proto3" json:"tls,omitempty"`
@@ -2475,7 +2476,7 @@ type TrafficWatchRequest struct {
 	// The `checksums` of the policies that the subscriber has from an earlier watch, by service; at most 1,000.
 	Known map[string]uint64 `protobuf:"bytes,4,rep,name=known,proto3" json:"known,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"fixed64,2,opt,name=value"`
 	// Reduces each policy to what decides the instance of a call without attributes, which counts as "GET /": `balancing`,
-	// `failover_zones`, at most one route without matches, its targets with a weight above 0, and their subsets. The routes
+	// `failover_zones`, `slow_start_ms`, at most one route without matches, its targets with a weight above 0, and their subsets. The routes
 	// of other services are merged in, and `resolved` is absent. An older member ignores this field.
 	DefaultRouteOnly bool `protobuf:"varint,5,opt,name=default_route_only,json=defaultRouteOnly,proto3" json:"default_route_only,omitempty"`
 	unknownFields    protoimpl.UnknownFields

@@ -20,7 +20,7 @@ def apply(version: ConfigVersion) -> None:
 class Checkout(BaseHTTPRequestHandler):
     def do_GET(self) -> None:
         try:
-            with urlopen(f"http://{prices.pick().endpoint}/", timeout=5) as response:
+            with prices.call(lambda to: urlopen(f"http://{to.endpoint}/", timeout=5)) as response:
                 total = int(response.read()) + fee
         except StoreError, OSError:
             return self.send_error(503)

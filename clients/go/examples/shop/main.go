@@ -54,8 +54,8 @@ func run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		if price, err := fetchPrice(prices); err != nil {
+	server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if price, err := fetchPrice(r.Context(), prices); err != nil {
 			http.Error(w, err.Error(), http.StatusBadGateway)
 		} else {
 			fmt.Fprintf(w, "%s! Tea costs %s.\n", greeting.Load(), price)
@@ -72,12 +72,12 @@ func run(ctx context.Context) error {
 	return registration.Drain(context.Background(), time.Second)
 }
 
-func fetchPrice(prices *store.Service) ([]byte, error) {
-	instance, err := prices.Pick()
-	if err != nil {
-		return nil, err
-	}
-	response, err := (&http.Client{Timeout: 5 * time.Second}).Get("http://" + instance.HostPort() + "/tea")
+func fetchPrice(ctx context.Context, prices *store.Service) ([]byte, error) {
+	var response *http.Response
+	err := prices.Call(ctx, func(instance store.Instance) (err error) { // Moves on if the instance is dead.
+		response, err = (&http.Client{Timeout: 5 * time.Second}).Get("http://" + instance.HostPort() + "/tea")
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}

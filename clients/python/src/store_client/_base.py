@@ -160,8 +160,9 @@ class BaseInstances(BaseHandle):
         """Picks a target of the traffic policy, and then one of its nearest instances, each at random by weight.
 
         `port` is the one that the target names, if any. Fails with INSTANCE_NOT_FOUND if the target has no instance.
+        Prefer `call`, which also survives a dead instance.
         """
-        return self._resource.pick()
+        return self._resource.begin().instance
 
 
 class BaseLeadership(BaseHandle):

@@ -7,6 +7,7 @@ import random
 from dataclasses import replace
 from functools import partial
 
+from ._backends import Attempts
 from ._cache import FALLBACK_SECONDS, CacheFile
 from ._errors import MovedError, StoreError
 from ._picks import Caller, ServiceState, View, route_targets
@@ -66,9 +67,9 @@ class ServiceSubscriber(Feed[tuple[Instance, ...]]):
         self._random.seed()
         self._states, self._parts, self._saving = {}, {}, None
 
-    def pick(self) -> Instance:
+    def begin(self) -> Attempts:
         self.check_process()
-        return self.view.pick(self._random)
+        return self.view.begin(self._random)
 
     async def run(self) -> None:
         saved = await in_thread(self._read_cache) if self._cache else None
@@ -114,7 +115,9 @@ class ServiceSubscriber(Feed[tuple[Instance, ...]]):
 
     async def _follow_instances(self, name: str) -> None:
         revision = max(self._revision, self.session.written_revision)
-        request = pb.WatchServicesRequest(namespace=self.namespace, service=name, at_least_revision=revision)
+        request = pb.WatchServicesRequest(
+            namespace=self.namespace, service=name, at_least_revision=revision, with_reserve=True
+        )
         known, state = self._states.get(name, ServiceState()), ServiceState()
         if known.checksum:
             request.known.add(service=name, revision=known.summary.last_change_revision, checksum=known.checksum)
@@ -173,7 +176,7 @@ class ServiceSubscriber(Feed[tuple[Instance, ...]]):
             self.connected(current=not self._lost)
             if self._lost:
                 self.stale_at = -math.inf
-            self._publish(View(self._name, self._policy, self._states, self._caller))
+            self._publish(View(self._name, self._policy, self._states, self._caller, self.view))
             if self._cache and (not self._saving or self._saving.done()):
                 self._saving = self.session.spawn(self._save())
 

@@ -2,16 +2,18 @@
 
 import itertools
 import random
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import NamedTuple
 
+from ._backends import DEFAULT_SLOW_START_SECONDS, Attempts, Backend, Candidate, Candidates
 from ._errors import StoreError
 from ._values import Instance
 from .v1 import discovery_pb2 as pb
 from .v1.traffic_pb2 import TrafficMatch, TrafficPolicy, TrafficSubset
 
 _Known = tuple[pb.InstanceState, Instance]
+Backends = dict[tuple[str, str, str, str], Backend]
 _EVERY_CALL = (TrafficMatch(), TrafficMatch(path_prefix="/"))
 _EQUAL_SHARES = (pb.BALANCING_ROUND_ROBIN, pb.BALANCING_RANDOM)
 
@@ -55,7 +57,7 @@ def route_targets(service: str, policy: TrafficPolicy) -> list[Target]:
 
 @dataclass
 class ServiceState:
-    """All instances of a service. A checksum of 0 means that a subscription cannot resume from it."""
+    """All instances of a service, and its reserve. A checksum of 0 means that a subscription cannot resume from it."""
 
     instances: dict[tuple[str, str], _Known] = field(default_factory=dict)
     summary: pb.ServiceSummary = field(default_factory=pb.ServiceSummary)
@@ -80,7 +82,7 @@ class ServiceState:
         states = [state for state, _ in self.instances.values()]
         return pb.WatchServicesResponse(instances=states, services=[self.summary])
 
-    def usable(self, subset: TrafficSubset | None = None) -> list[_Known]:
+    def usable(self, subset: TrafficSubset | None = None, *, reserve: bool = False) -> list[_Known]:
         """Applies the rules of Discovery.Resolve to a subset, or else to the default version."""
         version = self.summary.policy.default_version if subset is None else subset.version
         tags, metadata = (set(), {}) if subset is None else (set(subset.tags), dict(subset.metadata))
@@ -90,23 +92,32 @@ class ServiceState:
             if version in ("", instance.version)
             and tags.issubset(instance.tags)
             and metadata.items() <= instance.metadata.items()
-            and self._gets_traffic(state)
+            and state.reserve == reserve
+            and self.gets_traffic(state)
         ]
 
-    def _gets_traffic(self, state: pb.InstanceState) -> bool:
+    def gets_traffic(self, state: pb.InstanceState) -> bool:
         if state.instance.draining:
             return False
         return _is_healthy(state) or (self.summary.protected and not any(check.never_well for check in state.checks))
 
-    def choices(self, target: Target, policy: TrafficPolicy, caller: Caller) -> tuple[list[Instance], list[int]]:
-        """Returns the instances that get a target's picks, and their cumulative weights."""
+    def candidates(self, target: Target, policy: TrafficPolicy, caller: Caller, backends: Backends) -> Candidates:
+        """Returns the instances that get a target's picks: the nearest ones, those of all zones, and the reserve."""
         subset = next((one for one in policy.subsets if one.name == target.subset), None)
-        usable = [] if target.subset and subset is None else self.usable(subset)
-        if port := target.port:
-            usable = [(state, replace(one, port=one.ports[port])) for state, one in usable if port in one.ports]
-        instances = [instance for _, instance in self._nearest(usable, policy, caller)]
         equal = (policy.balancing or self.summary.policy.balancing) in _EQUAL_SHARES
-        return instances, list(itertools.accumulate(1 if equal else instance.weight for instance in instances))
+
+        def of(*, reserve: bool) -> list[_Known]:
+            usable = [] if target.subset and subset is None else self.usable(subset, reserve=reserve)
+            if port := target.port:
+                return [(state, replace(one, port=one.ports[port])) for state, one in usable if port in one.ports]
+            return usable
+
+        usable = of(reserve=False)
+        tiers = [
+            [Candidate(one, 1 if equal else one.weight, backends[_key(state)]) for state, one in tier]
+            for tier in (self._nearest(usable, policy, caller), usable, of(reserve=True))
+        ]
+        return Candidates(tiers, policy.slow_start_ms / 1000 or DEFAULT_SLOW_START_SECONDS)
 
     def _nearest(self, usable: list[_Known], policy: TrafficPolicy, caller: Caller) -> list[_Known]:
         """Returns the first with enough healthy instances: the caller's zone, a failover zone, its region, or all."""
@@ -117,6 +128,24 @@ class ServiceState:
             if sum(_is_healthy(state) for state, _ in inside) >= max(1, self.summary.policy.zone_min_healthy):
                 return inside
         return usable
+
+
+def _key(state: pb.InstanceState) -> tuple[str, str, str, str]:
+    return state.instance.service, state.instance.node, state.instance.id, state.instance.address
+
+
+def _backends(states: Iterable[ServiceState], before: Backends) -> Backends:
+    """Keeps what is known of the instances that still get traffic. A process that restarts registers again."""
+    backends: Backends = {}
+    for service in states:
+        for state, _ in service.instances.values():
+            if service.gets_traffic(state):
+                known = before.get(_key(state))
+                if known is None or (known.failures and known.revision != state.mod_revision):
+                    known = Backend(state.mod_revision)
+                known.revision = state.mod_revision
+                backends[_key(state)] = known
+    return backends
 
 
 def _is_healthy(state: pb.InstanceState) -> bool:
@@ -141,17 +170,25 @@ def _convert(found: pb.Instance) -> Instance:
 class View:
     """What an application sees of a service. Immutable. A target whose service is not in `states` gets no share."""
 
-    def __init__(self, service: str, policy: TrafficPolicy, states: Mapping[str, ServiceState], caller: Caller) -> None:
+    def __init__(
+        self,
+        service: str,
+        policy: TrafficPolicy,
+        states: Mapping[str, ServiceState],
+        caller: Caller,
+        before: View | None = None,
+    ) -> None:
         self.usable = tuple(instance for _, instance in states[service].usable())
+        self.backends: Backends = _backends(states.values(), before.backends if before else {})
         targets = [one for one in route_targets(service, policy) if one.service in states] or [Target(service)]
-        self._targets = [(target, *states[target.service].choices(target, policy, caller)) for target in targets]
+        self._targets = [(one, states[one.service].candidates(one, policy, caller, self.backends)) for one in targets]
         self._weights = list(itertools.accumulate(target.weight for target in targets))
 
-    def pick(self, chance: random.Random) -> Instance:
+    def begin(self, chance: random.Random) -> Attempts:
         targets = self._targets
-        target, instances, weights = (chance.choices(targets, cum_weights=self._weights) if targets[1:] else targets)[0]
-        if not instances:
+        target, candidates = (chance.choices(targets, cum_weights=self._weights) if targets[1:] else targets)[0]
+        if (first := candidates.pick(chance)) is None:
             name = target.service + (target.subset and f" subset {target.subset}")
             name += target.port and f" port {target.port}"
             raise StoreError("INSTANCE_NOT_FOUND", f"service {name} has no instance that may get traffic")
-        return chance.choices(instances, cum_weights=weights)[0]
+        return Attempts(candidates, first, chance)

@@ -76,6 +76,20 @@ class Instances(_base.BaseInstances, Updates[tuple[Instance, ...]]):
 
     _resource: ServiceSubscriber
 
+    async def call[T](self, work: Callable[[Instance], Awaitable[T]]) -> T:
+        """Calls a function with a picked instance, and returns its result.
+
+        If the function raises because it could not connect, it is called again with another instance, and the first
+        is avoided for a while. Make one request in it. Any other exception is passed on.
+        """
+        attempts = self._resource.begin()
+        while True:
+            try:
+                return attempts.succeeded(await work(attempts.instance))
+            except Exception as error:
+                if not attempts.move_on(error):
+                    raise
+
 
 class _Lasting(_Handle):
     async def wait_failed(self, timeout: float | None = None) -> bool:

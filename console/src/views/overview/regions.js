@@ -6,7 +6,7 @@ import { can } from "../../core/session.js";
 import { badge, loaded, notice } from "../../ui/parts.js";
 import { table } from "../../ui/table.js";
 
-/** @typedef {{of: Api<"RegionImport">, part: string, names: string[], status: Api<"CopyStatus">}} Copy */
+/** @typedef {{of: Api<"RegionImport">, region: string, part: string, names: string[], status: Api<"CopyStatus">}} Copy */
 
 const POLL_MS = 2000;
 
@@ -45,7 +45,13 @@ export class Regions {
                 <h2>Regions</h2>
                 ${region ? html`<small>This is ${region}</small>` : nothing}
             </div>
-            ${loaded(this.#query, (status) => [evacuation(status), copies(status), failovers(status)])}
+            ${loaded(this.#query, (status) => [
+                evacuation(status),
+                status.home_problems.map((problem) => notice("warning", problem.text)),
+                copies(status),
+                copyingRegions(status),
+                failovers(status),
+            ])}
         </section>`;
     }
 }
@@ -57,20 +63,48 @@ function evacuation(status) {
         : nothing;
 }
 
+/**
+ * @param {Api<"RegionImport">} of
+ * @param {string} region the other region
+ * @returns {Copy[]}
+ */
+function parts(of, region) {
+    const { services = [], groups = [] } = of.selection ?? {};
+    return [
+        ...(of.services ? [{ of, region, part: "Services", names: services, status: of.services }] : []),
+        ...(of.configuration ? [{ of, region, part: "Groups", names: groups, status: of.configuration }] : []),
+    ];
+}
+
 /** @param {Api<"RegionStatusResponse">} status */
 function copies(status) {
-    /** @type {Copy[]} */
-    const rows = status.imports.flatMap((of) => [
-        ...(of.services ? [{ of, part: "Services", names: of.selection?.services ?? [], status: of.services }] : []),
-        ...(of.configuration
-            ? [{ of, part: "Groups", names: of.selection?.groups ?? [], status: of.configuration }]
-            : []),
-    ]);
+    return copyTable(
+        "Copies",
+        "From",
+        status.imports.flatMap((of) => parts(of, of.region)),
+    );
+}
+
+/** @param {Api<"RegionStatusResponse">} status */
+function copyingRegions(status) {
+    return copyTable(
+        "Other regions",
+        "Copied by",
+        status.copying_regions.flatMap((other) => other.imports.flatMap((of) => parts(of, other.region))),
+    );
+}
+
+/**
+ * @param {string} name
+ * @param {string} direction
+ * @param {Copy[]} rows
+ */
+function copyTable(name, direction, rows) {
     if (rows.length === 0) return nothing;
     return table(
-        "Copies",
+        name,
         [
-            { label: "From", cell: (row) => html`<strong>${row.of.region}</strong>` },
+            { label: direction, cell: (row) => html`<strong>${row.region}</strong>` },
             { label: "Namespace", cell: (row) => row.of.namespace },
             { label: "Copies", cell: (row) => `${row.part}: ${row.names.join(", ")}` },
             { label: "State", cell: (row) => badge(...(STATES[row.status.state] ?? ["neutral", "Unknown"])) },
@@ -78,7 +112,7 @@ function copies(status) {
             { label: "Note", class: "wide", cell: (row) => [row.status.error, ...row.status.kept].join(" ") },
         ],
         rows,
-        (row) => `${row.of.namespace}/${row.of.region}/${row.part}`,
+        (row) => `${row.of.namespace}/${row.region}/${row.part}`,
     );
 }
 
@@ -87,9 +121,21 @@ function age(status) {
     return status.age_ms === undefined ? "–" : duration(1000 * Math.ceil(Number(status.age_ms) / 1000));
 }
 
+/** @param {Api<"FailoverStatus">} service */
+function failoverNote(service) {
+    return [
+        service.active?.reason,
+        service.not_evacuated ? "no fresh region has healthy instances" : "",
+        ...service.unserved_subsets.map((subset) => `subset ${subset} has no healthy instance here or in a target`),
+        ...service.problems,
+    ]
+        .filter(Boolean)
+        .join("; ");
+}
+
 /** @param {Api<"RegionStatusResponse">} status */
 function failovers(status) {
-    const rows = status.failovers.filter((one) => one.active || one.not_evacuated || one.problems.length);
+    const rows = status.failovers.filter((one) => one.active || failoverNote(one));
     if (rows.length === 0) return nothing;
     return table(
         "Failovers",
@@ -100,12 +146,7 @@ function failovers(status) {
                 label: "Callers",
                 cell: (row) => (row.active ? badge("warning", `Sent to ${row.active.target}`) : "Local"),
             },
-            {
-                label: "Note",
-                class: "wide",
-                cell: (row) =>
-                    [row.not_evacuated ? "No fresh region has healthy instances." : "", ...row.problems].join(" "),
-            },
+            { label: "Note", class: "wide", cell: failoverNote },
         ],
         rows,
         (row) => `${row.namespace}/${row.service}`,

@@ -721,6 +721,7 @@ class InstanceState(_message.Message):
     NODE_FIELD_NUMBER: _builtins.int
     DRAINED_BY_NODE_FIELD_NUMBER: _builtins.int
     OVERRIDE_FIELD_NUMBER: _builtins.int
+    RESERVE_FIELD_NUMBER: _builtins.int
     status: Global___HealthStatus.ValueType
     """The worst status of the instance's checks and its node's checks; passing if there are none."""
     since_ms: _builtins.int
@@ -739,6 +740,8 @@ class InstanceState(_message.Message):
     """The API that this write came through; empty means "store.v1"."""
     drained_by_node: _builtins.bool
     """True if `instance.draining` is set only because the node is draining."""
+    reserve: _builtins.bool
+    """Only in a watch `with_reserve`: it belongs to a failover target, and gets calls only if no other instance can be reached."""
     @_builtins.property
     def instance(self) -> Global___Instance: ...
     @_builtins.property
@@ -771,10 +774,11 @@ class InstanceState(_message.Message):
         node: Global___InstanceState | None = ...,
         drained_by_node: _builtins.bool = ...,
         override: Global___InstanceOverride | None = ...,
+        reserve: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["instance", b"instance", "node", b"node", "override", b"override"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["checks", b"checks", "create_revision", b"create_revision", "drained_by_node", b"drained_by_node", "from_address", b"from_address", "from_interface", b"from_interface", "instance", b"instance", "mod_revision", b"mod_revision", "modified_by", b"modified_by", "node", b"node", "override", b"override", "registered_at_ms", b"registered_at_ms", "since_ms", b"since_ms", "status", b"status"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["checks", b"checks", "create_revision", b"create_revision", "drained_by_node", b"drained_by_node", "from_address", b"from_address", "from_interface", b"from_interface", "instance", b"instance", "mod_revision", b"mod_revision", "modified_by", b"modified_by", "node", b"node", "override", b"override", "registered_at_ms", b"registered_at_ms", "reserve", b"reserve", "since_ms", b"since_ms", "status", b"status"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -899,23 +903,65 @@ class ServiceFailover(_message.Message):
 
     TARGET_FIELD_NUMBER: _builtins.int
     EVACUATION_FIELD_NUMBER: _builtins.int
+    SUBSETS_FIELD_NUMBER: _builtins.int
+    SUBSETS_ONLY_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
     target: _builtins.str
     """One of ServicePolicy.failover."""
     evacuation: _builtins.bool
-    """The region is evacuated, so callers get none of the local instances."""
+    """The region is evacuated, so callers get none of the local instances, except those of a subset that no target has."""
+    subsets_only: _builtins.bool
+    """The service as a whole does not fail over. `target` and `evacuation` are those of the first subset."""
+    reason: _builtins.str
+    """Why the callers get instances of the targets, for people."""
+    @_builtins.property
+    def subsets(self) -> _containers.RepeatedCompositeFieldContainer[Global___SubsetFailover]:
+        """The subsets of traffic policies that fail over, sorted by name. Each has its own target."""
+
     def __init__(
         self,
         *,
         target: _builtins.str = ...,
         evacuation: _builtins.bool = ...,
+        subsets: _abc.Iterable[Global___SubsetFailover] | None = ...,
+        subsets_only: _builtins.bool = ...,
+        reason: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["evacuation", b"evacuation", "target", b"target"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["evacuation", b"evacuation", "reason", b"reason", "subsets", b"subsets", "subsets_only", b"subsets_only", "target", b"target"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___ServiceFailover: _TypeAlias = ServiceFailover  # noqa: Y015
+
+@_typing.final
+class SubsetFailover(_message.Message):
+    """Where the calls to one subset of a service are sent."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    SUBSET_FIELD_NUMBER: _builtins.int
+    TARGET_FIELD_NUMBER: _builtins.int
+    EVACUATION_FIELD_NUMBER: _builtins.int
+    subset: _builtins.str
+    """Its name; SUBSET@SERVICE if the policy of another service defines it."""
+    target: _builtins.str
+    evacuation: _builtins.bool
+    def __init__(
+        self,
+        *,
+        subset: _builtins.str = ...,
+        target: _builtins.str = ...,
+        evacuation: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["evacuation", b"evacuation", "subset", b"subset", "target", b"target"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___SubsetFailover: _TypeAlias = SubsetFailover  # noqa: Y015
 
 @_typing.final
 class OutlierPolicy(_message.Message):
@@ -1831,6 +1877,7 @@ class WatchServicesRequest(_message.Message):
     READABLE_ONLY_FIELD_NUMBER: _builtins.int
     FROM_REGION_FIELD_NUMBER: _builtins.int
     LOCAL_ONLY_FIELD_NUMBER: _builtins.int
+    WITH_RESERVE_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     service: _builtins.str
@@ -1853,6 +1900,10 @@ class WatchServicesRequest(_message.Message):
     """With `service`: as in ResolveRequest."""
     local_only: _builtins.bool
     """Sends only this cluster's own instances, without failover. A watch of `names` always does."""
+    with_reserve: _builtins.bool
+    """Also sends the instances that callers would get after a failover, marked as `reserve`. The summary does not count them.
+    A caller can use them between the death of the last local instance and the expiry of its heartbeat.
+    """
     @_builtins.property
     def known(self) -> _containers.RepeatedCompositeFieldContainer[Global___KnownService]:
         """Services that the watcher has from an earlier watch, on any member; at most 10,000. The watch sends only what has
@@ -1872,10 +1923,11 @@ class WatchServicesRequest(_message.Message):
         readable_only: _builtins.bool = ...,
         from_region: _builtins.str = ...,
         local_only: _builtins.bool = ...,
+        with_reserve: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["all_instances", b"all_instances", "names", b"names", "scope", b"scope", "service", b"service"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_instances", b"all_instances", "at_least_revision", b"at_least_revision", "from_region", b"from_region", "known", b"known", "local_only", b"local_only", "names", b"names", "namespace", b"namespace", "nodes", b"nodes", "readable_only", b"readable_only", "scope", b"scope", "service", b"service"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_instances", b"all_instances", "at_least_revision", b"at_least_revision", "from_region", b"from_region", "known", b"known", "local_only", b"local_only", "names", b"names", "namespace", b"namespace", "nodes", b"nodes", "readable_only", b"readable_only", "scope", b"scope", "service", b"service", "with_reserve", b"with_reserve"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType_scope: _TypeAlias = _typing.Literal["service", "all_instances", "names"]  # noqa: Y015
     _WhichOneofArgType_scope: _TypeAlias = _typing.Literal["scope", b"scope"]  # noqa: Y015

@@ -130,6 +130,8 @@ class RegionStatusResponse(_message.Message):
     FAILOVERS_FIELD_NUMBER: _builtins.int
     EVACUATED_FIELD_NUMBER: _builtins.int
     WITHOUT_FAILOVER_FIELD_NUMBER: _builtins.int
+    COPYING_REGIONS_FIELD_NUMBER: _builtins.int
+    HOME_PROBLEMS_FIELD_NUMBER: _builtins.int
     region: _builtins.str
     """The name of this region; empty if it has none."""
     evacuated: _builtins.bool
@@ -147,6 +149,14 @@ class RegionStatusResponse(_message.Message):
     def failovers(self) -> _containers.RepeatedCompositeFieldContainer[Global___FailoverStatus]:
         """The services with a failover policy, those that fail over or have a problem first; at most 1,000."""
 
+    @_builtins.property
+    def copying_regions(self) -> _containers.RepeatedCompositeFieldContainer[Global___CopyingRegion]:
+        """The regions that copy from this one, by name. A member forgets them when it restarts, and a week after their last contact."""
+
+    @_builtins.property
+    def home_problems(self) -> _containers.RepeatedCompositeFieldContainer[Global___HomeProblem]:
+        """What must be reconciled after a group's home has moved; at most 1,000."""
+
     def __init__(
         self,
         *,
@@ -157,14 +167,246 @@ class RegionStatusResponse(_message.Message):
         failovers: _abc.Iterable[Global___FailoverStatus] | None = ...,
         evacuated: _builtins.bool = ...,
         without_failover: _builtins.int = ...,
+        copying_regions: _abc.Iterable[Global___CopyingRegion] | None = ...,
+        home_problems: _abc.Iterable[Global___HomeProblem] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["evacuated", b"evacuated", "failovers", b"failovers", "header", b"header", "imports", b"imports", "links", b"links", "region", b"region", "without_failover", b"without_failover"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["copying_regions", b"copying_regions", "evacuated", b"evacuated", "failovers", b"failovers", "header", b"header", "home_problems", b"home_problems", "imports", b"imports", "links", b"links", "region", b"region", "without_failover", b"without_failover"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___RegionStatusResponse: _TypeAlias = RegionStatusResponse  # noqa: Y015
+
+@_typing.final
+class CopyingRegion(_message.Message):
+    """A region that copies from this one."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REGION_FIELD_NUMBER: _builtins.int
+    LAST_CONTACT_MS_FIELD_NUMBER: _builtins.int
+    IMPORTS_FIELD_NUMBER: _builtins.int
+    region: _builtins.str
+    last_contact_ms: _builtins.int
+    """The time since its last report. Nothing is known of later events there."""
+    @_builtins.property
+    def imports(self) -> _containers.RepeatedCompositeFieldContainer[Global___RegionImport]:
+        """As it has reported them, with the time since the report added to each age."""
+
+    def __init__(
+        self,
+        *,
+        region: _builtins.str = ...,
+        last_contact_ms: _builtins.int = ...,
+        imports: _abc.Iterable[Global___RegionImport] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["imports", b"imports", "last_contact_ms", b"last_contact_ms", "region", b"region"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___CopyingRegion: _TypeAlias = CopyingRegion  # noqa: Y015
+
+@_typing.final
+class HomeProblem(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    TEXT_FIELD_NUMBER: _builtins.int
+    UNCONFIRMED_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    """Both are empty for a problem of a link."""
+    group: _builtins.str
+    text: _builtins.str
+    """What has happened, and what to do."""
+    unconfirmed: _builtins.bool
+    """A former home has not confirmed the move, so it may still accept writes."""
+    def __init__(
+        self,
+        *,
+        namespace: _builtins.str = ...,
+        group: _builtins.str = ...,
+        text: _builtins.str = ...,
+        unconfirmed: _builtins.bool = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["group", b"group", "namespace", b"namespace", "text", b"text", "unconfirmed", b"unconfirmed"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___HomeProblem: _TypeAlias = HomeProblem  # noqa: Y015
+
+@_typing.final
+class GroupHome(_message.Message):
+    """The home of a group that has been detached. Every region that it concerns stores it, and merges it with those of its links."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    GROUP_FIELD_NUMBER: _builtins.int
+    HOME_FIELD_NUMBER: _builtins.int
+    EPOCH_FIELD_NUMBER: _builtins.int
+    MOVED_AT_MS_FIELD_NUMBER: _builtins.int
+    FORMER_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    group: _builtins.str
+    home: _builtins.str
+    """The only region that accepts writes."""
+    epoch: _builtins.int
+    """It rises with each move. The higher epoch wins, and within one epoch the earlier move."""
+    moved_at_ms: _builtins.int
+    @_builtins.property
+    def former(self) -> _containers.RepeatedCompositeFieldContainer[Global___FormerHome]:
+        """Sorted by region. An element for the present home has no meaning."""
+
+    def __init__(
+        self,
+        *,
+        namespace: _builtins.str = ...,
+        group: _builtins.str = ...,
+        home: _builtins.str = ...,
+        epoch: _builtins.int = ...,
+        moved_at_ms: _builtins.int = ...,
+        former: _abc.Iterable[Global___FormerHome] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["epoch", b"epoch", "former", b"former", "group", b"group", "home", b"home", "moved_at_ms", b"moved_at_ms", "namespace", b"namespace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___GroupHome: _TypeAlias = GroupHome  # noqa: Y015
+
+@_typing.final
+class FormerHome(_message.Message):
+    """A region that was the home of a group."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    class _State:
+        ValueType = _typing.NewType("ValueType", _builtins.int)
+        V: _TypeAlias = ValueType  # noqa: Y015
+
+    class _StateEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[FormerHome._State.ValueType], _builtins.type):
+        DESCRIPTOR: _descriptor.EnumDescriptor
+        STATE_UNSPECIFIED: FormerHome._State.ValueType  # 0
+        """Not set."""
+        STATE_UNCONFIRMED: FormerHome._State.ValueType  # 1
+        """It has not confirmed the move."""
+        STATE_READ_ONLY: FormerHome._State.ValueType  # 2
+        """It refuses writes, and serves its old versions."""
+        STATE_COPYING: FormerHome._State.ValueType  # 3
+        """It imports the group."""
+        STATE_SPLIT: FormerHome._State.ValueType  # 4
+        """An operator has decided that it keeps a group of its own."""
+
+    class State(_State, metaclass=_StateEnumTypeWrapper):
+        """Within an epoch, the state only rises."""
+
+    STATE_UNSPECIFIED: FormerHome.State.ValueType  # 0
+    """Not set."""
+    STATE_UNCONFIRMED: FormerHome.State.ValueType  # 1
+    """It has not confirmed the move."""
+    STATE_READ_ONLY: FormerHome.State.ValueType  # 2
+    """It refuses writes, and serves its old versions."""
+    STATE_COPYING: FormerHome.State.ValueType  # 3
+    """It imports the group."""
+    STATE_SPLIT: FormerHome.State.ValueType  # 4
+    """An operator has decided that it keeps a group of its own."""
+
+    REGION_FIELD_NUMBER: _builtins.int
+    EPOCH_FIELD_NUMBER: _builtins.int
+    STATE_FIELD_NUMBER: _builtins.int
+    region: _builtins.str
+    epoch: _builtins.int
+    """The epoch in which it lost the group."""
+    state: Global___FormerHome.State.ValueType
+    def __init__(
+        self,
+        *,
+        region: _builtins.str = ...,
+        epoch: _builtins.int = ...,
+        state: Global___FormerHome.State.ValueType = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["epoch", b"epoch", "region", b"region", "state", b"state"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___FormerHome: _TypeAlias = FormerHome  # noqa: Y015
+
+@_typing.final
+class RegionExchangeRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    REGION_FIELD_NUMBER: _builtins.int
+    HISTORY_FIELD_NUMBER: _builtins.int
+    IMPORTS_FIELD_NUMBER: _builtins.int
+    HOMES_FIELD_NUMBER: _builtins.int
+    SOURCE_FIELD_NUMBER: _builtins.int
+    region: _builtins.str
+    """The region and the history of the caller. If this cluster has a link to that region, it must have pinned that history."""
+    history: _builtins.str
+    source: _builtins.str
+    """The region that the caller means to reach."""
+    @_builtins.property
+    def imports(self) -> _containers.RepeatedCompositeFieldContainer[Global___RegionImport]:
+        """The caller's imports from this cluster."""
+
+    @_builtins.property
+    def homes(self) -> _containers.RepeatedCompositeFieldContainer[Global___GroupHome]:
+        """The homes that name this region; at most 10,000."""
+
+    def __init__(
+        self,
+        *,
+        region: _builtins.str = ...,
+        history: _builtins.str = ...,
+        imports: _abc.Iterable[Global___RegionImport] | None = ...,
+        homes: _abc.Iterable[Global___GroupHome] | None = ...,
+        source: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["history", b"history", "homes", b"homes", "imports", b"imports", "region", b"region", "source", b"source"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RegionExchangeRequest: _TypeAlias = RegionExchangeRequest  # noqa: Y015
+
+@_typing.final
+class RegionExchangeResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: _builtins.int
+    HISTORY_FIELD_NUMBER: _builtins.int
+    HOMES_FIELD_NUMBER: _builtins.int
+    history: _builtins.str
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def homes(self) -> _containers.RepeatedCompositeFieldContainer[Global___GroupHome]:
+        """The homes that name the caller's region, or whose group the caller may read."""
+
+    def __init__(
+        self,
+        *,
+        header: _common_pb2.ResponseHeader | None = ...,
+        history: _builtins.str = ...,
+        homes: _abc.Iterable[Global___GroupHome] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "history", b"history", "homes", b"homes"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___RegionExchangeResponse: _TypeAlias = RegionExchangeResponse  # noqa: Y015
 
 @_typing.final
 class RegionImport(_message.Message):
@@ -280,6 +522,7 @@ class FailoverStatus(_message.Message):
     ACTIVE_FIELD_NUMBER: _builtins.int
     PROBLEMS_FIELD_NUMBER: _builtins.int
     NOT_EVACUATED_FIELD_NUMBER: _builtins.int
+    UNSERVED_SUBSETS_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     service: _builtins.str
     not_evacuated: _builtins.bool
@@ -294,6 +537,10 @@ class FailoverStatus(_message.Message):
     def problems(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The targets that can never be used, and why."""
 
+    @_builtins.property
+    def unserved_subsets(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The subsets that a traffic policy sends calls to, and that have no healthy instance here or in any target."""
+
     def __init__(
         self,
         *,
@@ -303,10 +550,11 @@ class FailoverStatus(_message.Message):
         active: _discovery_pb2.ServiceFailover | None = ...,
         problems: _abc.Iterable[_builtins.str] | None = ...,
         not_evacuated: _builtins.bool = ...,
+        unserved_subsets: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["active", b"active"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["active", b"active", "namespace", b"namespace", "not_evacuated", b"not_evacuated", "problems", b"problems", "service", b"service", "targets", b"targets"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["active", b"active", "namespace", b"namespace", "not_evacuated", b"not_evacuated", "problems", b"problems", "service", b"service", "targets", b"targets", "unserved_subsets", b"unserved_subsets"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -565,12 +813,17 @@ class RegionDetachRequest(_message.Message):
     NAMESPACE_FIELD_NUMBER: _builtins.int
     REGION_FIELD_NUMBER: _builtins.int
     SELECTION_FIELD_NUMBER: _builtins.int
+    SPLIT_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     region: _builtins.str
+    split: _builtins.bool
+    """Both regions keep a writable group of their own."""
     @_builtins.property
     def selection(self) -> Global___RegionSelection:
-        """As the import has them. `secret_groups` is ignored."""
+        """As the import has them. `secret_groups` is ignored. A group can also be one whose home has moved to that region, or with
+        `split` from it.
+        """
 
     def __init__(
         self,
@@ -578,10 +831,11 @@ class RegionDetachRequest(_message.Message):
         namespace: _builtins.str = ...,
         region: _builtins.str = ...,
         selection: Global___RegionSelection | None = ...,
+        split: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["selection", b"selection"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["namespace", b"namespace", "region", b"region", "selection", b"selection"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["namespace", b"namespace", "region", b"region", "selection", b"selection", "split", b"split"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -592,16 +846,20 @@ class RegionDetachResponse(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
     HEADER_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]: ...
     def __init__(
         self,
         *,
         header: _common_pb2.ResponseHeader | None = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "warnings", b"warnings"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -744,6 +1002,7 @@ class RegionDescribeResponse(_message.Message):
     ENTRIES_FIELD_NUMBER: _builtins.int
     SCHEMAS_FIELD_NUMBER: _builtins.int
     POPULATED_SERVICES_FIELD_NUMBER: _builtins.int
+    ENTRY_ATTRIBUTES_FIELD_NUMBER: _builtins.int
     region: _builtins.str
     history: _builtins.str
     services: _builtins.int
@@ -761,6 +1020,10 @@ class RegionDescribeResponse(_message.Message):
     def populated_services(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """The selected services that have instances."""
 
+    @_builtins.property
+    def entry_attributes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.int]:
+        """For each of `entries`, a checksum of its format, labels and description."""
+
     def __init__(
         self,
         *,
@@ -773,10 +1036,11 @@ class RegionDescribeResponse(_message.Message):
         entries: _abc.Iterable[_config_pb2.ConfigEntry] | None = ...,
         schemas: _abc.Iterable[Global___KnownCopy] | None = ...,
         populated_services: _abc.Iterable[_builtins.str] | None = ...,
+        entry_attributes: _abc.Iterable[_builtins.int] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["entries", b"entries", "header", b"header", "history", b"history", "instance_bytes", b"instance_bytes", "instances", b"instances", "populated_services", b"populated_services", "region", b"region", "schemas", b"schemas", "services", b"services"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["entries", b"entries", "entry_attributes", b"entry_attributes", "header", b"header", "history", b"history", "instance_bytes", b"instance_bytes", "instances", b"instances", "populated_services", b"populated_services", "region", b"region", "schemas", b"schemas", "services", b"services"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -80,6 +80,11 @@ class RegionsStub:
                 request_serializer=store_dot_v1_dot_regions__pb2.RegionExportRequest.SerializeToString,
                 response_deserializer=store_dot_v1_dot_regions__pb2.RegionExportResponse.FromString,
                 _registered_method=True)
+        self.Exchange = channel.unary_unary(
+                '/store.v1.Regions/Exchange',
+                request_serializer=store_dot_v1_dot_regions__pb2.RegionExchangeRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_regions__pb2.RegionExchangeResponse.FromString,
+                _registered_method=True)
 
 
 class RegionsServicer:
@@ -116,8 +121,8 @@ class RegionsServicer:
         raise NotImplementedError('Method not implemented!')
 
     def Detach(self, request, context):
-        """Removes services and groups from an import, without asking the source. The groups keep their entries and become writable.
-        The copies of the services are deleted.
+        """Removes services and groups from an import, without asking the source. The groups keep their entries, and this region
+        becomes their home: the source refuses writes to them once it learns of that. The copies of the services are deleted.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -152,6 +157,14 @@ class RegionsServicer:
         Each request gets one response, after a linearizable read. A round is a series of responses up to one without `more`. After
         applying a round, the copy has every write that was acknowledged before the round's first request was sent. If nothing
         differs, the response waits for a change, for up to 2 s.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def Exchange(self, request, context):
+        """Called by other clusters every 2 s: reports the caller's copies, and exchanges the homes of detached groups. It can make a
+        group read-only, so it needs a role named link-REGION, for the caller's region, or MANAGE on CLUSTER.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -204,6 +217,11 @@ def add_RegionsServicer_to_server(servicer, server):
                     servicer.Export,
                     request_deserializer=store_dot_v1_dot_regions__pb2.RegionExportRequest.FromString,
                     response_serializer=store_dot_v1_dot_regions__pb2.RegionExportResponse.SerializeToString,
+            ),
+            'Exchange': grpc.unary_unary_rpc_method_handler(
+                    servicer.Exchange,
+                    request_deserializer=store_dot_v1_dot_regions__pb2.RegionExchangeRequest.FromString,
+                    response_serializer=store_dot_v1_dot_regions__pb2.RegionExchangeResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -450,6 +468,33 @@ class Regions:
             '/store.v1.Regions/Export',
             store_dot_v1_dot_regions__pb2.RegionExportRequest.SerializeToString,
             store_dot_v1_dot_regions__pb2.RegionExportResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def Exchange(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/store.v1.Regions/Exchange',
+            store_dot_v1_dot_regions__pb2.RegionExchangeRequest.SerializeToString,
+            store_dot_v1_dot_regions__pb2.RegionExchangeResponse.FromString,
             options,
             channel_credentials,
             insecure,

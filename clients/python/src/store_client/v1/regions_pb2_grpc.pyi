@@ -49,8 +49,8 @@ class RegionsStub:
     Import: _grpc.UnaryUnaryMultiCallable[_regions_pb2.RegionImportRequest, _regions_pb2.RegionImportResponse]
     """Adds services and groups to an import. It also needs MANAGE on them. The leader copies them afterwards."""
     Detach: _grpc.UnaryUnaryMultiCallable[_regions_pb2.RegionDetachRequest, _regions_pb2.RegionDetachResponse]
-    """Removes services and groups from an import, without asking the source. The groups keep their entries and become writable.
-    The copies of the services are deleted.
+    """Removes services and groups from an import, without asking the source. The groups keep their entries, and this region
+    becomes their home: the source refuses writes to them once it learns of that. The copies of the services are deleted.
     """
     Pause: _grpc.UnaryUnaryMultiCallable[_regions_pb2.RegionPauseRequest, _regions_pb2.RegionPauseResponse]
     """Stops or continues the copying of configuration. Services are still copied."""
@@ -67,6 +67,10 @@ class RegionsStub:
     Each request gets one response, after a linearizable read. A round is a series of responses up to one without `more`. After
     applying a round, the copy has every write that was acknowledged before the round's first request was sent. If nothing
     differs, the response waits for a change, for up to 2 s.
+    """
+    Exchange: _grpc.UnaryUnaryMultiCallable[_regions_pb2.RegionExchangeRequest, _regions_pb2.RegionExchangeResponse]
+    """Called by other clusters every 2 s: reports the caller's copies, and exchanges the homes of detached groups. It can make a
+    group read-only, so it needs a role named link-REGION, for the caller's region, or MANAGE on CLUSTER.
     """
 
 @_typing.type_check_only
@@ -85,8 +89,8 @@ class RegionsAsyncStub(RegionsStub):
     Import: _aio.UnaryUnaryMultiCallable[_regions_pb2.RegionImportRequest, _regions_pb2.RegionImportResponse]  # type: ignore[assignment]
     """Adds services and groups to an import. It also needs MANAGE on them. The leader copies them afterwards."""
     Detach: _aio.UnaryUnaryMultiCallable[_regions_pb2.RegionDetachRequest, _regions_pb2.RegionDetachResponse]  # type: ignore[assignment]
-    """Removes services and groups from an import, without asking the source. The groups keep their entries and become writable.
-    The copies of the services are deleted.
+    """Removes services and groups from an import, without asking the source. The groups keep their entries, and this region
+    becomes their home: the source refuses writes to them once it learns of that. The copies of the services are deleted.
     """
     Pause: _aio.UnaryUnaryMultiCallable[_regions_pb2.RegionPauseRequest, _regions_pb2.RegionPauseResponse]  # type: ignore[assignment]
     """Stops or continues the copying of configuration. Services are still copied."""
@@ -103,6 +107,10 @@ class RegionsAsyncStub(RegionsStub):
     Each request gets one response, after a linearizable read. A round is a series of responses up to one without `more`. After
     applying a round, the copy has every write that was acknowledged before the round's first request was sent. If nothing
     differs, the response waits for a change, for up to 2 s.
+    """
+    Exchange: _aio.UnaryUnaryMultiCallable[_regions_pb2.RegionExchangeRequest, _regions_pb2.RegionExchangeResponse]  # type: ignore[assignment]
+    """Called by other clusters every 2 s: reports the caller's copies, and exchanges the homes of detached groups. It can make a
+    group read-only, so it needs a role named link-REGION, for the caller's region, or MANAGE on CLUSTER.
     """
 
 class RegionsServicer(metaclass=_abc_1.ABCMeta):
@@ -148,8 +156,8 @@ class RegionsServicer(metaclass=_abc_1.ABCMeta):
         request: _regions_pb2.RegionDetachRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_regions_pb2.RegionDetachResponse, _abc.Awaitable[_regions_pb2.RegionDetachResponse]]:
-        """Removes services and groups from an import, without asking the source. The groups keep their entries and become writable.
-        The copies of the services are deleted.
+        """Removes services and groups from an import, without asking the source. The groups keep their entries, and this region
+        becomes their home: the source refuses writes to them once it learns of that. The copies of the services are deleted.
         """
 
     @_abc_1.abstractmethod
@@ -190,6 +198,16 @@ class RegionsServicer(metaclass=_abc_1.ABCMeta):
         Each request gets one response, after a linearizable read. A round is a series of responses up to one without `more`. After
         applying a round, the copy has every write that was acknowledged before the round's first request was sent. If nothing
         differs, the response waits for a change, for up to 2 s.
+        """
+
+    @_abc_1.abstractmethod
+    def Exchange(
+        self,
+        request: _regions_pb2.RegionExchangeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_regions_pb2.RegionExchangeResponse, _abc.Awaitable[_regions_pb2.RegionExchangeResponse]]:
+        """Called by other clusters every 2 s: reports the caller's copies, and exchanges the homes of detached groups. It can make a
+        group read-only, so it needs a role named link-REGION, for the caller's region, or MANAGE on CLUSTER.
         """
 
 def add_RegionsServicer_to_server(servicer: RegionsServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...

@@ -126,7 +126,9 @@ class TrafficPolicy(_message.Message):
     hash_header: _builtins.str
     """For BALANCING_CONSISTENT_HASH: the header whose value is the hash key."""
     slow_start_ms: _builtins.int
-    """Slow start: a new instance reaches its full weight after this time, at most an hour; 0 means immediately."""
+    """Slow start: a new instance reaches its full weight after this time, at most an hour. 0 means 10 s in the client
+    libraries, and at once in proxies.
+    """
     connection_idle_timeout_ms: _builtins.int
     """A proxy closes an HTTP connection to an instance after this time without a request; 0 means never. Absent means a
     second between a sidecar and its HTTP/1 application, and otherwise an hour.
@@ -1328,7 +1330,7 @@ class TrafficWatchRequest(_message.Message):
     """Namespace; empty means "default"."""
     default_route_only: _builtins.bool
     """Reduces each policy to what decides the instance of a call without attributes, which counts as "GET /": `balancing`,
-    `failover_zones`, at most one route without matches, its targets with a weight above 0, and their subsets. The routes
+    `failover_zones`, `slow_start_ms`, at most one route without matches, its targets with a weight above 0, and their subsets. The routes
     of other services are merged in, and `resolved` is absent. An older member ignores this field.
     """
     @_builtins.property

@@ -2,7 +2,7 @@ package dev.store.api.discovery;
 
 import dev.store.api.v1.OutlierPolicy;
 
-/** The load, latency and outlier ejection state that a balancer keeps for one instance. Guarded by the balancer. */
+/** The load, latency, reachability and outlier ejection state that a balancer keeps for one instance. Guarded by the balancer. */
 final class Backend {
     private static final double EWMA_DECAY_NANOS = 10e9;
     private static final long WINDOW_NANOS = 10_000_000_000L;
@@ -14,7 +14,19 @@ final class Backend {
     /** After this long without an ejection, the ejection time is reset to its base value. */
     private static final long EJECTION_RESET_NANOS = 600_000_000_000L;
 
+    /** How long an instance is avoided after a failed connection. It doubles like the time of an ejection. */
+    private static final long AVOIDANCE_NANOS = 2_000_000_000L;
+
+    /** The share of its weight with which an instance starts. */
+    private static final double COLD = 0.1;
+
     private ServiceInstance instance;
+
+    /** Since when the instance may get calls. It is in the future while the instance is avoided. */
+    private long startedNanos;
+
+    private int failedConnections;
+
     private int inFlight;
     private double ewmaNanos;
     private long ewmaAtNanos;
@@ -34,14 +46,41 @@ final class Backend {
         this.instance = instance;
         this.ewmaAtNanos = nowNanos;
         this.windowFromNanos = nowNanos;
+        this.startedNanos = nowNanos;
     }
 
     ServiceInstance instance() {
         return instance;
     }
 
-    void update(ServiceInstance now) {
+    void update(ServiceInstance now, long nowNanos) {
+        boolean returns = instance.health() == Health.CRITICAL && now.health() != Health.CRITICAL;
+        // A process that restarts on the same port registers again.
+        if (returns || (failedConnections > 0 && now.revision() != instance.revision())) {
+            failedConnections = 0;
+            startedNanos = nowNanos;
+        }
         instance = now;
+    }
+
+    /** Records that no connection could be made. The calls that were already on their way do not lengthen the avoidance. */
+    void unreachable(long nowNanos) {
+        if (!avoided(nowNanos)) {
+            startedNanos = nowNanos + (AVOIDANCE_NANOS << Math.min(failedConnections++, DOUBLINGS_MAX));
+        }
+    }
+
+    boolean avoided(long nowNanos) {
+        return failedConnections > 0 && startedNanos - nowNanos > 0;
+    }
+
+    long startedNanos() {
+        return startedNanos;
+    }
+
+    /** The share of its weight that the instance has during a slow start. */
+    double warmth(long nowNanos, long slowStartNanos) {
+        return Math.clamp((double) (nowNanos - startedNanos) / slowStartNanos, COLD, 1);
     }
 
     /** Whether the instance still has the same address and ports. If not, another process has taken its name. */
@@ -101,6 +140,10 @@ final class Backend {
     }
 
     void succeeded(long nowNanos) {
+        if (avoided(nowNanos)) {
+            startedNanos = nowNanos;
+        }
+        failedConnections = 0;
         failuresInARow = 0;
         count(false, nowNanos);
     }

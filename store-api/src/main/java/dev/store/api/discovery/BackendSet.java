@@ -2,9 +2,14 @@ package dev.store.api.discovery;
 
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.ServicePolicy;
+import dev.store.api.v1.TrafficPolicy;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,15 +18,22 @@ import org.jspecify.annotations.Nullable;
  */
 final class BackendSet {
     private static final int DEFAULT_EJECTED_PERCENT = 50;
+    private static final long DEFAULT_SLOW_START_MS = 10_000;
+
+    /** How often a slow start asks the algorithm again. Some prefer a new instance every time, because it has no load. */
+    private static final int SLOW_START_DRAWS = 16;
 
     private final BalancerOptions options;
     private final Map<String, Backend> backends = new TreeMap<>();
     private ServicePolicy policy = ServicePolicy.getDefaultInstance();
-    private List<String> failoverZones = List.of();
+    private TrafficPolicy traffic = TrafficPolicy.getDefaultInstance();
     private Balancing balancing;
     private BalancingStrategy strategy;
     private boolean isProtected;
     private List<Backend> candidates = List.of();
+    /** The candidate that has started first; null if there is none. */
+    private @Nullable Backend oldest;
+
     private boolean chosen;
     private boolean returnsLater;
     private long nextReturnNanos;
@@ -33,21 +45,20 @@ final class BackendSet {
     }
 
     void update(ServiceState state, ServicePolicy newPolicy) {
-        update(state, newPolicy, List.of());
+        update(state, newPolicy, TrafficPolicy.getDefaultInstance());
     }
 
-    synchronized void update(ServiceState state, ServicePolicy newPolicy, List<String> newFailoverZones) {
-        failoverZones = newFailoverZones;
+    synchronized void update(ServiceState state, ServicePolicy newPolicy, TrafficPolicy newTraffic) {
+        long now = options.nanoClock().getAsLong();
+        traffic = newTraffic;
         policy = newPolicy;
         isProtected = state.isProtected();
         Map<String, Backend> old = new TreeMap<>(backends);
         backends.clear();
         for (ServiceInstance instance : state.instances()) {
             Backend known = old.get(instance.name());
-            Backend backend = known == null || !known.isAt(instance)
-                    ? new Backend(instance, options.nanoClock().getAsLong())
-                    : known;
-            backend.update(instance);
+            Backend backend = known == null || !known.isAt(instance) ? new Backend(instance, now) : known;
+            backend.update(instance, now);
             backends.put(instance.name(), backend);
         }
         Balancing wanted = wanted(newPolicy);
@@ -89,6 +100,31 @@ final class BackendSet {
     }
 
     /**
+     * Selects an instance after failed connections, and records the start of the call.
+     *
+     * @param refused the instances to which this call could not connect; they are selected only if there are no others
+     */
+    synchronized @Nullable Backend beginExcept(String key, Set<Backend> refused) {
+        Backend called = choose(key);
+        if (called != null && refused.contains(called)) {
+            called = other(refused).orElse(called);
+        }
+        if (called != null) {
+            begin(called);
+        }
+        return called;
+    }
+
+    /** An instance that may get a call after those to which it could not connect. */
+    synchronized Optional<Backend> other(Set<Backend> refused) {
+        long now = options.nanoClock().getAsLong();
+        return Stream.of(false, true)
+                .flatMap(reserve -> selection().usable(backends.values(), Backend::instance, reserve).stream())
+                .filter(backend -> !refused.contains(backend))
+                .min(Comparator.comparing(backend -> backend.avoided(now)));
+    }
+
+    /**
      * Selects an instance for a retry. Returns null if no instance is available.
      *
      * @param before the instance of the previous attempt, which is avoided if there are others; null for none
@@ -108,7 +144,21 @@ final class BackendSet {
         if (!chosen || (returnsLater && now - nextReturnNanos >= 0)) {
             choose(now);
         }
-        return candidates.isEmpty() ? null : strategy.choose(key, now);
+        Backend first = oldest;
+        if (first == null) {
+            return null;
+        }
+        // Keys stay with their instance. Other calls pass a new instance over, in proportion to its age.
+        boolean keyed = balancing == Balancing.CONSISTENT_HASH && !key.isEmpty();
+        long window = 1_000_000 * (traffic.getSlowStartMs() == 0 ? DEFAULT_SLOW_START_MS : traffic.getSlowStartMs());
+        for (int i = 0; i < SLOW_START_DRAWS; i++) {
+            Backend called = strategy.choose(key, now);
+            double share = keyed ? 1 : called.warmth(now, window) / first.warmth(now, window);
+            if (share >= 1 || options.random().nextDouble() < share) {
+                return called;
+            }
+        }
+        return first;
     }
 
     /** Records the start of a call. */
@@ -123,20 +173,56 @@ final class BackendSet {
         strategy.ended(called);
     }
 
-    /** Recomputes the candidates, which stay valid until the service changes or an ejection expires. */
+    private InstanceSelection selection() {
+        return new InstanceSelection(
+                policy,
+                isProtected,
+                options.version(),
+                options.zone(),
+                options.region(),
+                traffic.getFailoverZonesList());
+    }
+
+    /** Recomputes the candidates, which stay valid until the service changes, or an ejection or an avoidance expires. */
     private void choose(long now) {
-        candidates = new InstanceSelection(
-                        policy, isProtected, options.version(), options.zone(), options.region(), failoverZones)
-                .of(backends.values(), Backend::instance, backend -> backend.ejected(now));
+        InstanceSelection selection = selection();
+        List<Backend> reachable = backends.values().stream()
+                .filter(backend -> !backend.avoided(now))
+                .toList();
+        candidates = selection.of(reachable, Backend::instance, backend -> backend.ejected(now));
+        if (candidates.isEmpty()) {
+            List<Backend> unreachable = selection.of(backends.values(), Backend::instance, _ -> false);
+            List<Backend> reserve = selection.usable(reachable, Backend::instance, /* reserve= */ true);
+            candidates = unreachable.isEmpty() || reserve.isEmpty() ? unreachable : reserve;
+        }
         returnsLater = false;
         for (Backend backend : backends.values()) {
-            if (backend.ejected(now) && (!returnsLater || backend.ejectedUntilNanos() - nextReturnNanos < 0)) {
-                returnsLater = true;
-                nextReturnNanos = backend.ejectedUntilNanos();
+            if (backend.ejected(now)) {
+                returnsAt(backend.ejectedUntilNanos());
+            }
+            if (backend.avoided(now)) {
+                returnsAt(backend.startedNanos());
             }
         }
+        oldest = candidates.stream()
+                .min(Comparator.comparingLong(backend -> backend.startedNanos() - now))
+                .orElse(null);
         strategy.chooseFrom(candidates);
         chosen = true;
+    }
+
+    private void returnsAt(long nanos) {
+        if (!returnsLater || nanos - nextReturnNanos < 0) {
+            returnsLater = true;
+            nextReturnNanos = nanos;
+        }
+    }
+
+    /** Records a call that could not connect. Unlike an ejection, that can concern any number of instances. */
+    synchronized void endUnreachable(Backend backend) {
+        endWithoutOutcome(backend);
+        backend.unreachable(options.nanoClock().getAsLong());
+        chosen = false;
     }
 
     /** Records the outcome of a call. */
@@ -145,6 +231,7 @@ final class BackendSet {
         endWithoutOutcome(backend);
         backend.took(latencyNanos, now);
         if (success) {
+            chosen &= !backend.avoided(now);
             backend.succeeded(now);
         } else if (backend.failed(policy.getOutliers(), now) && mayEject(now)) {
             backend.eject(policy.getOutliers(), now);

@@ -16,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,12 +78,21 @@ final class ChannelBalancer extends LoadBalancer {
         private ConnectivityState state = ConnectivityState.IDLE;
         private Status failure = Status.UNAVAILABLE;
 
+        /** Whether the subchannel waits for a request to connect. It gets none until its tier is needed. */
+        private boolean idle = true;
+
         Connection(ServiceInstance instance, EquivalentAddressGroup addresses) {
             this.instance = instance;
             subchannel = helper.createSubchannel(
                     CreateSubchannelArgs.newBuilder().setAddresses(addresses).build());
             subchannel.start(this);
-            subchannel.requestConnection();
+        }
+
+        void connect() {
+            if (idle) {
+                idle = false;
+                subchannel.requestConnection();
+            }
         }
 
         @Override
@@ -97,9 +107,7 @@ final class ChannelBalancer extends LoadBalancer {
                 // The instance may have another address by now.
                 helper.refreshNameResolution();
             }
-            if (now.getState() == ConnectivityState.IDLE) {
-                subchannel.requestConnection();
-            }
+            idle = now.getState() == ConnectivityState.IDLE;
             // A failed subchannel counts as failed until it is ready again, so that no call waits for it forever.
             if (state != ConnectivityState.TRANSIENT_FAILURE || now.getState() == ConnectivityState.READY) {
                 state = now.getState();
@@ -147,28 +155,44 @@ final class ChannelBalancer extends LoadBalancer {
     }
 
     private void update() {
-        ConnectivityState state = stateOf(connections.values());
+        Map<CallRouter.Destination, List<Connection>> used = new HashMap<>();
+        routing.parts().forEach((to, part) -> used.put(to, connect(part)));
+        List<Connection> all = used.values().stream().flatMap(List::stream).toList();
+        ConnectivityState state = stateOf(all);
         if (state == ConnectivityState.READY) {
             Map<CallRouter.Destination, Choice> choices = new HashMap<>();
-            routing.parts().forEach((to, part) -> choices.put(to, choice(to, part)));
+            routing.parts().forEach((to, part) -> choices.put(to, choice(to, part, used.getOrDefault(to, List.of()))));
             helper.updateBalancingState(state, new Picker(routing.router(), choices));
         } else if (state == ConnectivityState.CONNECTING) {
             helper.updateBalancingState(state, new FixedResultPicker(PickResult.withNoResult()));
         } else {
-            fail(failureOf(connections.values()));
+            fail(failureOf(all));
         }
     }
 
-    private Choice choice(CallRouter.Destination to, ChannelRouting.Part part) {
-        List<Connection> own = connections.values().stream()
-                .filter(connection -> part.instances().contains(ChannelRouting.nameOf(connection.instance)))
-                .toList();
+    /** Connects to the tiers of a destination up to the first that has not failed, and returns the connections that get its calls. */
+    private List<Connection> connect(ChannelRouting.Part part) {
+        List<Connection> failed = List.of();
+        for (Set<String> tier : part.tiers()) {
+            List<Connection> own = connections.values().stream()
+                    .filter(connection -> tier.contains(ChannelRouting.nameOf(connection.instance)))
+                    .toList();
+            own.forEach(Connection::connect);
+            if (stateOf(own) != ConnectivityState.TRANSIENT_FAILURE) {
+                return own;
+            }
+            failed = failed.isEmpty() ? own : failed;
+        }
+        return failed;
+    }
+
+    private Choice choice(CallRouter.Destination to, ChannelRouting.Part part, List<Connection> own) {
         Map<String, Subchannel> ready = new HashMap<>();
         List<ServiceInstance> called = new ArrayList<>();
         for (Connection connection : own) {
             if (connection.state == ConnectivityState.READY) {
                 ready.put(connection.instance.name(), connection.subchannel);
-                called.add(connection.instance);
+                called.add(connection.instance.withoutReserveMark());
             }
         }
         BackendSet memory =
@@ -179,7 +203,8 @@ final class ChannelBalancer extends LoadBalancer {
                 part.policy().toBuilder()
                         .clearDefaultVersion()
                         .setNoZonePreference(true)
-                        .build());
+                        .build(),
+                routing.router().policy());
         PickResult noInstanceResult = switch (stateOf(own)) {
             // In state READY, the instances have just changed and a new picker will follow.
             case READY, CONNECTING -> PickResult.withNoResult();

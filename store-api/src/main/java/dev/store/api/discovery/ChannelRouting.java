@@ -2,6 +2,7 @@ package dev.store.api.discovery;
 
 import dev.store.api.v1.ServicePolicy;
 import io.grpc.Attributes;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -15,11 +16,12 @@ record ChannelRouting(CallRouter router, Map<CallRouter.Destination, Part> parts
     /**
      * The instances of one destination.
      *
-     * @param instances their names, as {@link #nameOf} returns them
+     * @param tiers their names, as {@link #nameOf} returns them: the nearest ones, those of all zones, and the reserve. A tier gets calls
+     *     while the channel can connect to none before it.
      * @param policy the policy that selects among them
      * @param noInstanceMessage the error message if there are none
      */
-    record Part(Set<String> instances, ServicePolicy policy, String noInstanceMessage) {}
+    record Part(List<Set<String>> tiers, ServicePolicy policy, String noInstanceMessage) {}
 
     /** A name for an instance that is unique across services, and across the ports that routes name. */
     static String nameOf(ServiceInstance instance) {

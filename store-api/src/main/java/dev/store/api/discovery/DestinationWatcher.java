@@ -163,8 +163,8 @@ final class DestinationWatcher implements AutoCloseable {
                 }
             }
         }
-        begun.forEach(
-                (name, one) -> one.watch.complete(services.follow(name, one).addCacheTo(caches)));
+        begun.forEach((name, one) -> one.watch.complete(
+                services.follow(name, /* withReserve= */ true, one).addCacheTo(caches)));
     }
 
     /** Adopts the newest policy. Concurrent runs are safe, because each reads the newest one. */
@@ -249,7 +249,7 @@ final class DestinationWatcher implements AutoCloseable {
         return active;
     }
 
-    /** The state of a service; null until it has been loaded. */
+    /** The state of a service with its reserve; null until it has been loaded. */
     synchronized @Nullable ServiceState state(String name) {
         WatchedService one = watched.get(name);
         return one == null ? null : one.state;

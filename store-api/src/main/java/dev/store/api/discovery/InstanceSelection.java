@@ -32,8 +32,7 @@ record InstanceSelection(
      * @param ejected whether an element is ejected; ejected elements are used only if there are no others
      */
     <T> List<T> of(Collection<T> all, Function<T, ServiceInstance> instance, Predicate<T> ejected) {
-        List<T> usable =
-                all.stream().filter(one -> isUsable(instance.apply(one))).toList();
+        List<T> usable = usable(all, instance, /* reserve= */ false);
         List<T> near = near(usable, instance, ejected);
         List<T> healthy = near.stream().filter(ejected.negate()).toList();
         if (!healthy.isEmpty()) {
@@ -42,6 +41,13 @@ record InstanceSelection(
         // All local instances are ejected, so prefer remote ones if there are any.
         List<T> elsewhere = usable.stream().filter(ejected.negate()).toList();
         return elsewhere.isEmpty() ? near : elsewhere;
+    }
+
+    /** The usable instances in all zones, or those of the reserve. */
+    <T> List<T> usable(Collection<T> all, Function<T, ServiceInstance> instance, boolean reserve) {
+        return all.stream()
+                .filter(one -> instance.apply(one).reserve() == reserve && isUsable(instance.apply(one)))
+                .toList();
     }
 
     private boolean isUsable(ServiceInstance instance) {

@@ -235,6 +235,10 @@ final class ResumableServiceWatch
             fromCache = true;
             revision = saved.getRevision();
             dirty.addAll(applyTo(services, saved));
+            if (!request.getWithReserve()) {
+                // A balancer may have written the file.
+                services.values().forEach(service -> service.instances.values().removeIf(ServiceInstance::reserve));
+            }
             dirty.add(request.getService());
             deliver();
         }

@@ -1,5 +1,6 @@
 package dev.store.api.discovery;
 
+import com.google.common.base.Throwables;
 import dev.store.api.client.Backoff;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.TrafficRetry;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.net.http.HttpConnectTimeoutException;
 import java.util.List;
@@ -28,6 +30,14 @@ final class RetryRule {
     private static final int LONGEST_OF_FIRST = 10;
 
     private final Set<String> on;
+
+    /** By default, a request that may change something is not sent again after its connection has broken. */
+    RetryRule(TrafficRetry rule, String method) {
+        this(rule);
+        if (rule.getOnCount() == 0 && (method.equals("POST") || method.equals("PATCH"))) {
+            on.remove(RESET);
+        }
+    }
 
     RetryRule(TrafficRetry rule) {
         on = new TreeSet<>(rule.getOnCount() == 0 ? DEFAULT_CONDITIONS : rule.getOnList());
@@ -63,6 +73,14 @@ final class RetryRule {
         return false;
     }
 
+    /** Whether a request has certainly not been sent, because no connection was made. */
+    static boolean isUnsent(Throwable failure) {
+        // A status is the answer of a server, or the failure of a call to another one.
+        return Throwables.getCausalChain(failure).stream()
+                .takeWhile(cause -> code(cause) == null)
+                .anyMatch(RetryRule::isNotConnected);
+    }
+
     private static Status.@Nullable Code code(Throwable failure) {
         if (failure instanceof StatusRuntimeException grpc) {
             return grpc.getStatus().getCode();
@@ -77,7 +95,10 @@ final class RetryRule {
         return failure instanceof ConnectException
                 || failure instanceof NoRouteToHostException
                 || failure instanceof UnknownHostException
-                || failure instanceof HttpConnectTimeoutException;
+                || failure instanceof HttpConnectTimeoutException
+                // Socket and Apache's client report this timeout with the same class as that of a read.
+                || (failure instanceof SocketTimeoutException
+                        && String.valueOf(failure.getMessage()).contains("Connect timed out"));
     }
 
     /** Detects a connection reset. The JDK's HTTP client reports one only in its message. */

@@ -1,104 +1,156 @@
 package dev.store.api.discovery;
 
-import dev.store.api.client.Backoff;
+import dev.store.api.Internal;
 import dev.store.api.v1.TrafficBreaker;
-import dev.store.api.v1.TrafficRetry;
 import dev.store.api.v1.TrafficRules;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a call with the retries and timeouts of a traffic policy. Used by one thread. */
-final class RoutedCall<T> {
+/**
+ * The attempts of one call. A request that was not sent goes to another instance at once, and any other is repeated only as the traffic
+ * policy says. One thread at a time uses it, but any may close it.
+ */
+@Internal
+public final class RoutedCall implements AutoCloseable {
+    /** Each failed connection can take the caller's whole connection timeout. */
+    private static final int MAX_REFUSALS = 10;
+
+    /** Chooses the instances. */
+    interface Picker {
+        /**
+         * @param before the instance of the previous attempt, if that was sent
+         * @param refused the instances to which the call could not connect
+         */
+        ServiceBalancer.Pick pick(@Nullable Backend before, Set<Backend> refused);
+    }
+
     private final TrafficRules rules;
     private final TrafficBreaker limits;
     private final CircuitBreaker inFlight;
     private final LongSupplier nanoClock;
+    private final Picker picker;
     private final RetryRule retry;
-    private final Backoff pauses;
-    private final int most;
     private final long deadlineNanos;
+    private final Set<Backend> refused = new HashSet<>();
+    private final AtomicBoolean retrying = new AtomicBoolean();
+    private final AtomicBoolean closed = new AtomicBoolean();
     private ServiceBalancer.@Nullable Pick last;
-    private int status;
 
-    RoutedCall(TrafficRules rules, TrafficBreaker limits, CircuitBreaker inFlight, LongSupplier nanoClock) {
-        TrafficRetry rule = rules.getRetry();
+    /** The retries that the policy has allowed. */
+    private int retries;
+
+    /** The call must already count in {@code inFlight}. */
+    RoutedCall(
+            TrafficRules rules,
+            String method,
+            TrafficBreaker limits,
+            CircuitBreaker inFlight,
+            LongSupplier nanoClock,
+            Picker picker) {
         this.rules = rules;
         this.limits = limits;
         this.inFlight = inFlight;
         this.nanoClock = nanoClock;
-        this.retry = new RetryRule(rule);
-        this.pauses = RetryRule.pauses(rule);
-        this.most = rules.hasRetry() ? Math.max(1, rule.getAttempts()) : 1;
+        this.picker = picker;
+        this.retry = new RetryRule(rules.getRetry(), method);
         this.deadlineNanos = nanoClock.getAsLong() + rules.getTimeoutMs() * 1_000_000;
     }
 
-    /**
-     * Makes the call.
-     *
-     * @param choose chooses an instance, if possible a different one from that of the given previous attempt
-     */
-    T make(AttemptedCall<T> call, Function<ServiceBalancer.@Nullable Pick, ServiceBalancer.Pick> choose)
-            throws Exception {
+    /** Chooses the instance for the next attempt. The caller reports its outcome to the result. */
+    public ServiceBalancer.Pick pick() {
+        Backend before = last == null || refused.contains(last.backend()) ? null : last.backend();
+        ServiceBalancer.Pick pick = picker.pick(before, refused);
+        last = pick;
+        return pick;
+    }
+
+    /** The pause before another attempt after a response with this HTTP status; empty if the response is final. */
+    public Optional<Duration> retryAfter(int status) {
+        return byPolicy(retry.shouldRetry(status));
+    }
+
+    /** The pause before another attempt after a failure; empty if the failure is final. */
+    public Optional<Duration> retryAfter(Throwable failure) {
+        ServiceBalancer.Pick pick = last;
+        if (pick != null && RetryRule.isUnsent(failure)) {
+            refused.add(pick.backend());
+            if (refused.size() < MAX_REFUSALS
+                    && hasTime(0)
+                    && pick.place().other(refused).isPresent()) {
+                return Optional.of(Duration.ZERO);
+            }
+        }
+        return byPolicy(retry.shouldRetry(failure));
+    }
+
+    private Optional<Duration> byPolicy(boolean retried) {
+        endRetry();
+        if (!retried || retries + 1 >= rules.getRetry().getAttempts()) {
+            return Optional.empty();
+        }
+        long pause = RetryRule.pauses(rules.getRetry()).pauseNanos(retries++);
+        if (!hasTime(pause) || !inFlight.beginRetry(limits, rules.getRetry())) {
+            return Optional.empty();
+        }
+        retrying.set(true);
+        if (closed.get()) {
+            endRetry();
+        }
+        return Optional.of(Duration.ofNanos(pause));
+    }
+
+    private void endRetry() {
+        if (retrying.getAndSet(false)) {
+            inFlight.endRetry();
+        }
+    }
+
+    /** Makes all attempts on this thread. */
+    <T> T make(AttemptedCall<T> call) throws Exception {
         for (int number = 1; ; number++) {
-            status = 0;
+            ServiceBalancer.Pick pick = pick();
+            Attempt attempt = new Attempt(pick.instance(), number, timeout());
             try {
-                T response = attempt(number, call, choose);
-                if (number >= most || !retry.shouldRetry(status) || !mayRepeat(number)) {
+                T response = call.make(attempt);
+                if (attempt.status() < 500) {
+                    pick.succeeded();
+                }
+                pick.failed();
+                if (!sleep(retryAfter(attempt.status()))) {
                     return response;
                 }
             } catch (Exception e) {
-                if (number >= most || !retry.shouldRetry(e) || !mayRepeat(number)) {
+                pick.failed(e);
+                if (!sleep(retryAfter(e))) {
                     throw e;
                 }
-            }
-        }
-    }
-
-    private T attempt(
-            int number, AttemptedCall<T> call, Function<ServiceBalancer.@Nullable Pick, ServiceBalancer.Pick> choose)
-            throws Exception {
-        try {
-            ServiceBalancer.Pick pick = choose.apply(last);
-            last = pick;
-            try {
-                Attempt attempt = new Attempt(pick.instance(), number, timeout());
-                T response = call.make(attempt);
-                status = attempt.status();
-                if (status < 500) {
-                    pick.succeeded();
-                }
-                return response;
             } finally {
-                // Does nothing if success was already reported.
+                // Only the first outcome counts.
                 pick.failed();
             }
-        } finally {
-            if (number > 1) {
-                inFlight.endRetry();
-            }
         }
     }
 
-    /** Sleeps for the backoff delay. Returns false if the timeout or the retry budget allows no further attempt. */
-    private boolean mayRepeat(int number) {
-        long pause = pauses.pauseNanos(number - 1);
-        if (rules.getTimeoutMs() > 0 && leftNanos() <= pause) {
-            return false;
-        }
-        if (!inFlight.beginRetry(limits, rules.getRetry())) {
-            return false;
-        }
+    /** Returns whether there is a pause, and the thread has slept through it. */
+    public static boolean sleep(Optional<Duration> pause) {
         try {
-            Thread.sleep(Duration.ofNanos(pause).toMillis(), (int) (pause % 1_000_000));
-            return true;
+            if (pause.isPresent()) {
+                Thread.sleep(pause.get());
+            }
+            return pause.isPresent();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            inFlight.endRetry();
             return false;
         }
+    }
+
+    private boolean hasTime(long pauseNanos) {
+        return rules.getTimeoutMs() == 0 || leftNanos() > pauseNanos;
     }
 
     private long leftNanos() {
@@ -112,5 +164,14 @@ final class RoutedCall<T> {
         }
         long left = Math.max(1_000_000, leftNanos());
         return Optional.of(Duration.ofNanos(each == 0 ? left : Math.min(each, left)));
+    }
+
+    /** Ends the call, which then no longer counts against the policy's limits. */
+    @Override
+    public void close() {
+        if (!closed.getAndSet(true)) {
+            endRetry();
+            inFlight.end();
+        }
     }
 }

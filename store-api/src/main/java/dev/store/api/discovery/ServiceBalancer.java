@@ -1,5 +1,6 @@
 package dev.store.api.discovery;
 
+import dev.store.api.Internal;
 import dev.store.api.client.Calls;
 import dev.store.api.client.LiveResource;
 import dev.store.api.error.ErrorCode;
@@ -13,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,7 +66,7 @@ public final class ServiceBalancer implements LiveResource, AutoCloseable {
                 place.update(
                         state.of(router.in(to, state.instances())),
                         router.balancingPolicy(to, destinations.policy(to.service())),
-                        router.policy().getFailoverZonesList());
+                        router.policy());
                 places.put(to, place);
             }
         }
@@ -72,7 +74,7 @@ public final class ServiceBalancer implements LiveResource, AutoCloseable {
         ServiceState own = destinations.state(service);
         if (own != null) {
             loaded.countDown();
-            first.complete(own);
+            first.complete(own.withoutReserve());
         }
     }
 
@@ -84,7 +86,7 @@ public final class ServiceBalancer implements LiveResource, AutoCloseable {
     /** The current state of the service; null until it has been loaded. */
     public @Nullable ServiceState state() {
         ServiceState state = destinations.state(service);
-        return state != null && destinations.frozen() ? state.asStale() : state;
+        return state == null ? null : (destinations.frozen() ? state.asStale() : state).withoutReserve();
     }
 
     @Override
@@ -123,7 +125,8 @@ public final class ServiceBalancer implements LiveResource, AutoCloseable {
         View known = known();
         begin(known);
         try {
-            return pick(known, known.router.of(call).destination(), keyOf(known, call, key), null, inFlight::end);
+            String hashed = keyOf(known, call, key);
+            return pick(known, known.router.of(call).destination(), place -> place.begin(hashed), inFlight::end);
         } catch (RuntimeException e) {
             inFlight.end();
             throw e;
@@ -157,14 +160,10 @@ public final class ServiceBalancer implements LiveResource, AutoCloseable {
         }
     }
 
-    /**
-     * Chooses an instance of a destination.
-     *
-     * @param before the previous attempt, whose instance is avoided if there is another one
-     */
-    private Pick pick(View known, CallRouter.Destination to, String key, @Nullable Pick before, Runnable whenEnded) {
+    private Pick pick(
+            View known, CallRouter.Destination to, Function<BackendSet, @Nullable Backend> begin, Runnable whenEnded) {
         BackendSet place = known.places.get(to);
-        Backend chosen = place == null ? null : place.begin(key, before == null ? null : before.backend);
+        Backend chosen = place == null ? null : begin.apply(place);
         if (place == null || chosen == null) {
             throw new StoreException(
                     ErrorCode.INSTANCE_NOT_FOUND,
@@ -174,8 +173,8 @@ public final class ServiceBalancer implements LiveResource, AutoCloseable {
     }
 
     /**
-     * Chooses an instance, calls it on this thread, and records the outcome. A failed call is retried if the service's
-     * traffic policy says so.
+     * Chooses an instance, calls it on this thread, and records the outcome. If the exception shows that no connection was made,
+     * the call goes to another instance. Other failures are retried if the service's traffic policy says so.
      *
      * @return the call's result
      * @throws Exception the call's exception, which counts as a failure of the instance; or as for {@link #pick()}
@@ -192,19 +191,29 @@ public final class ServiceBalancer implements LiveResource, AutoCloseable {
      * @throws Exception the exception of the last attempt; or as for {@link #pick()}
      */
     public <T> T call(DescribedCall described, AttemptedCall<T> call) throws Exception {
+        try (RoutedCall routed = begin(described, "")) {
+            return routed.make(call);
+        }
+    }
+
+    /** Begins a call whose attempts an integration makes itself. It fails like {@link #pick()}. */
+    @Internal
+    public RoutedCall begin(DescribedCall described, String key) {
         View known = known();
         CallRouter.RoutingDecision decision = known.router.of(described);
+        String hashed = keyOf(known, described, key);
         begin(known);
-        try {
-            return new RoutedCall<T>(
-                            decision.rules(), known.router.policy().getBreaker(), inFlight, options.nanoClock())
-                    .make(
-                            call,
-                            before ->
-                                    pick(known, decision.destination(), keyOf(known, described, ""), before, () -> {}));
-        } finally {
-            inFlight.end();
-        }
+        return new RoutedCall(
+                decision.rules(),
+                described.method(),
+                known.router.policy().getBreaker(),
+                inFlight,
+                options.nanoClock(),
+                (before, refused) -> pick(
+                        known,
+                        decision.destination(),
+                        place -> before == null ? place.beginExcept(hashed, refused) : place.begin(hashed, before),
+                        () -> {}));
     }
 
     private void awaitLoaded(Duration time) {
@@ -247,6 +256,24 @@ public final class ServiceBalancer implements LiveResource, AutoCloseable {
         /** Reports that the instance did not respond, or responded with an error. */
         public void failed() {
             end(false);
+        }
+
+        /** Reports the exception of the call. If it shows that no connection was made, the instance is avoided at once. */
+        public void failed(Throwable failure) {
+            if (!RetryRule.isUnsent(failure)) {
+                end(false);
+            } else if (ended.compareAndSet(false, true)) {
+                place.endUnreachable(backend);
+                whenEnded.run();
+            }
+        }
+
+        Backend backend() {
+            return backend;
+        }
+
+        BackendSet place() {
+            return place;
         }
 
         private void end(boolean success) {

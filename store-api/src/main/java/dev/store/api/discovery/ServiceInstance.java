@@ -138,6 +138,15 @@ public final class ServiceInstance {
         return instance().getDraining();
     }
 
+    /** Whether it belongs to a failover target, and gets calls only if no other instance can be reached. */
+    boolean reserve() {
+        return state.getReserve();
+    }
+
+    ServiceInstance withoutReserveMark() {
+        return reserve() ? new ServiceInstance(state.toBuilder().clearReserve().build()) : this;
+    }
+
     /** The worst health of the instance's checks. */
     public Health health() {
         return Health.of(state.getStatus());

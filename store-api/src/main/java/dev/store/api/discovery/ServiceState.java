@@ -31,6 +31,12 @@ public record ServiceState(
         return new ServiceState(service, revision, known, instances, isProtected, true, lastChangeRevision);
     }
 
+    ServiceState withoutReserve() {
+        return instances.stream().noneMatch(ServiceInstance::reserve)
+                ? this
+                : of(instances.stream().filter(instance -> !instance.reserve()).toList());
+    }
+
     /** Returns a copy with only these instances. */
     ServiceState of(List<ServiceInstance> some) {
         return new ServiceState(service, revision, known, some, isProtected, stale, lastChangeRevision);

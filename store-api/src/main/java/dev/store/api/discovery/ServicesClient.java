@@ -378,14 +378,17 @@ public final class ServicesClient {
 
     /** Watches one service, which need not exist yet. */
     public ServiceWatch watch(String service, ServiceListener listener) {
-        return follow(service, listener);
+        return follow(service, /* withReserve= */ false, listener);
     }
 
-    ResumableServiceWatch follow(String service, ServiceListener listener) {
+    ResumableServiceWatch follow(String service, boolean withReserve, ServiceListener listener) {
         Path directory = lastKnown;
         return new ResumableServiceWatch(
                         calls,
-                        WatchServicesRequest.newBuilder().setService(service).build(),
+                        WatchServicesRequest.newBuilder()
+                                .setService(service)
+                                .setWithReserve(withReserve)
+                                .build(),
                         listener,
                         directory == null
                                 ? null

@@ -151,8 +151,14 @@ final class StoreNameResolver extends NameResolver {
             ServiceState state = from.state(destination.service());
             if (state != null) {
                 ServicePolicy policy = router.balancingPolicy(destination, from.policy(destination.service()));
-                Set<String> instances = places.add(selection(router, destination, policy, state)
-                        .of(router.in(destination, state.instances()), one -> one, one -> false));
+                InstanceSelection selection = selection(router, destination, policy, state);
+                List<ServiceInstance> all = router.in(destination, state.instances());
+                List<Set<String>> instances =
+                        new ArrayList<>(List.of(places.add(selection.of(all, one -> one, _ -> false))));
+                if (!target.balancingOfChannel() && !instances.getFirst().isEmpty()) {
+                    instances.add(places.add(selection.usable(all, one -> one, /* reserve= */ false)));
+                    instances.add(places.add(selection.usable(all, one -> one, /* reserve= */ true)));
+                }
                 parts.put(
                         destination,
                         new ChannelRouting.Part(

@@ -8,6 +8,7 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.ServicePolicy;
+import dev.store.api.v1.TrafficPolicy;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -424,5 +425,51 @@ class BackendSetTest {
                         .build());
 
         assertThat(spread(set, 10)).isEqualTo(Map.of("a", 5, "b", 5));
+    }
+
+    private int percentOf(String id, BackendSet set) {
+        return (int) IntStream.range(0, 10_000)
+                        .filter(_ -> next(set).equals(id))
+                        .count()
+                / 100;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ROUND_ROBIN", "RANDOM", "WEIGHTED"})
+    void aNewInstanceReachesItsShareDuringTheSlowStart(Balancing balancing) {
+        BackendSet set = set(balancing, NONE, instance("old"));
+        nowNanos += 100_000_000_000L;
+        ServiceState both = state(false, instance("new"), instance("old"));
+        set.update(both, NONE);
+        assertThat(percentOf("new", set)).isBetween(7, 11);
+        nowNanos += 10_000_000_000L;
+        assertThat(percentOf("new", set)).isBetween(48, 52);
+        set.update(both, NONE, TrafficPolicy.newBuilder().setSlowStartMs(20_000).build());
+        assertThat(percentOf("new", set)).isBetween(31, 35);
+    }
+
+    @Test
+    void anUnreachableInstanceIsAvoidedForLongerEachTimeUnlessItRegistersAgain() {
+        ServiceInstance reserve = new ServiceInstance(
+                instance("far").state().toBuilder().setReserve(true).build());
+        BackendSet set = set(Balancing.WEIGHTED, NONE, instance("a"), reserve);
+        for (long seconds : new long[] {2, 4, 8}) {
+            Backend called = Objects.requireNonNull(set.begin(""));
+            assertThat(called.instance().id()).isEqualTo("a");
+            set.endUnreachable(called);
+            nowNanos += seconds * 1_000_000_000 - 1;
+            assertThat(percentOf("far", set)).isEqualTo(100);
+            nowNanos++;
+        }
+        set.endUnreachable(Objects.requireNonNull(set.begin("")));
+        set.update(
+                state(
+                        false,
+                        new ServiceInstance(instance("a").state().toBuilder()
+                                .setModRevision(9)
+                                .build()),
+                        reserve),
+                NONE);
+        assertThat(percentOf("a", set)).isEqualTo(100);
     }
 }

@@ -56,17 +56,21 @@ class ResumableServiceWatchTest {
                 .build()
                 .start();
         try (StoreClient client = StoreClient.connect("127.0.0.1:" + member.getPort());
-                ResumableServiceWatch watch = client.services().follow("s", new ServiceListener() {
-                    @Override
-                    public void onUpdate(Update update) {
-                        update.changed().forEach(instance -> received.add(instance.id()));
-                    }
+                ResumableServiceWatch watch = client.services()
+                        .follow(
+                                "s",
+                                /* withReserve= */ false,
+                                new ServiceListener() {
+                                    @Override
+                                    public void onUpdate(Update update) {
+                                        update.changed().forEach(instance -> received.add(instance.id()));
+                                    }
 
-                    @Override
-                    public void onInterrupted(StoreException cause) {
-                        received.add("interrupted");
-                    }
-                })) {
+                                    @Override
+                                    public void onInterrupted(StoreException cause) {
+                                        received.add("interrupted");
+                                    }
+                                })) {
             assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo("stream 1");
             open.take().onCompleted();
             assertThat(received.poll(30, TimeUnit.SECONDS)).isEqualTo("stream 2");

@@ -18,10 +18,12 @@ import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficValueMatch;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.logging.Logger;
@@ -239,5 +241,39 @@ class TrafficPolicyBalancerTest {
                 assertThat(payments.ready().join().instances()).hasSize(3);
             }
         }
+    }
+
+    @Test
+    void withoutARetryRuleOnlyARequestThatWasNotSentGoesToTheOtherInstancesOfItsSubset() {
+        ServiceBalancer payments =
+                follow(subsets().addRoutes(TrafficRoute.newBuilder().addTargets(target("v1", 100))));
+        assertThat(portsTried(payments, "GET", new SocketException("Connection reset")))
+                .hasSize(1);
+        assertThat(portsTried(
+                        payments, "GET", new StoreException(ErrorCode.NOT_READY, "", Map.of(), new ConnectException())))
+                .hasSize(1);
+        assertThat(portsTried(payments, "POST", new IOException(new ConnectException())))
+                .containsExactlyInAnyOrder(81, 82);
+    }
+
+    @Test
+    void theDefaultRetryConditionsDoNotRepeatAPostWhoseConnectionBroke() {
+        ServiceBalancer payments = follow(subsets()
+                .setRules(TrafficRules.newBuilder()
+                        .setRetry(TrafficRetry.newBuilder().setAttempts(2))));
+        assertThat(portsTried(payments, "GET", new SocketException("Connection reset")))
+                .hasSize(2);
+        assertThat(portsTried(payments, "POST", new SocketException("Connection reset")))
+                .hasSize(1);
+    }
+
+    private static List<Integer> portsTried(ServiceBalancer payments, String method, Exception failure) {
+        List<Integer> ports = new ArrayList<>();
+        assertThatThrownBy(() -> payments.call(DescribedCall.of(method, "/"), attempt -> {
+                    ports.add(attempt.instance().port());
+                    throw failure;
+                }))
+                .isSameAs(failure);
+        return ports;
     }
 }

@@ -49,7 +49,10 @@ final class RegionChecks {
                 report.warn(
                         CHECK,
                         "service " + service.getService() + " of namespace " + service.getNamespace()
-                                + " fails over to " + service.getActive().getTarget(),
+                                + " fails over to " + service.getActive().getTarget()
+                                + (service.getActive().getReason().isEmpty()
+                                        ? ""
+                                        : ": " + service.getActive().getReason()),
                         "Find out why too few of its local instances are healthy.");
             }
         }

@@ -46,7 +46,9 @@ final class RegionRemove extends LinkCommand {
                 .toList();
         if (dryRun || !users.isEmpty()) {
             long active = users.stream()
-                    .filter(service -> service.getActive().getTarget().equals(region))
+                    .filter(service -> service.getActive().getTarget().equals(region)
+                            || service.getActive().getSubsetsList().stream()
+                                    .anyMatch(subset -> subset.getTarget().equals(region)))
                     .count();
             say(Text.count(users.size(), "service", "services") + " can fail over to " + region + "; failing over now: "
                     + active);

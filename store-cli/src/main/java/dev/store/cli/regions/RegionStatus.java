@@ -1,9 +1,12 @@
 package dev.store.cli.regions;
 
+import dev.store.api.v1.CopyingRegion;
+import dev.store.api.v1.FailoverStatus;
 import dev.store.api.v1.RegionLink;
 import dev.store.api.v1.RegionStatusRequest;
 import dev.store.api.v1.RegionStatusResponse;
 import dev.store.api.v1.RegionsGrpc;
+import dev.store.api.v1.ServiceFailover;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
@@ -12,7 +15,9 @@ import dev.store.cli.print.Json;
 import dev.store.cli.print.Table;
 import dev.store.cli.print.Text;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 
 /** The {@code store region status} command: show the links, the age of each copy, and the services that fail over. */
@@ -21,7 +26,7 @@ import picocli.CommandLine.Command;
         header = "Show the links, the age of each copy, and the services that fail over.",
         description =
                 "A copy has every write that its source acknowledged more than AGE ago. The exit code is 1 if a copy is"
-                        + " not fresh or paused.")
+                        + " not fresh or paused, a group's home has moved and is not reconciled, or a subset that gets calls has no instance.")
 public final class RegionStatus extends CallCommand {
 
     RegionStatus(Context context) {
@@ -37,8 +42,11 @@ public final class RegionStatus extends CallCommand {
         RegionStatusResponse status = query(client);
         print(this, status);
         return status.getImportsList().stream()
-                        .flatMap(one -> RegionText.parts(one).stream())
-                        .allMatch(RegionText::isWell)
+                                .flatMap(one -> RegionText.parts(one).stream())
+                                .allMatch(RegionText::isWell)
+                        && status.getHomeProblemsList().stream()
+                                .allMatch(one -> one.getGroup().isEmpty())
+                        && status.getFailoversList().stream().allMatch(one -> one.getUnservedSubsetsCount() == 0)
                 ? ExitCode.OK
                 : ExitCode.NO;
     }
@@ -67,21 +75,44 @@ public final class RegionStatus extends CallCommand {
                         copy.state(),
                         copy.age(),
                         copy.selection()));
+        Table copying = new Table(6, "COPIED BY", "NAMESPACE", "PART", "STATE", "AGE", "CONTACT", "SELECTION");
+        for (CopyingRegion region : status.getCopyingRegionsList()) {
+            RegionText.copies(region.getImportsList())
+                    .forEach(copy -> copying.row(
+                            region.getRegion(),
+                            copy.of().getNamespace(),
+                            copy.part(),
+                            copy.state(),
+                            copy.age(),
+                            RegionText.roundedUp(region.getLastContactMs()) + " ago",
+                            copy.selection()));
+        }
         Table failovers = new Table(3, "NAMESPACE", "SERVICE", "CALLERS", "TARGETS");
         status.getFailoversList()
                 .forEach(service -> failovers.row(
                         service.getNamespace(),
                         service.getService(),
-                        service.hasActive() ? service.getActive().getTarget() : "local",
+                        callers(service),
                         String.join(",", service.getTargetsList())));
-        for (Table table : List.of(copies, failovers)) {
+        for (Table table : List.of(copies, copying, failovers)) {
             if (!table.isEmpty()) {
                 context.println("");
                 context.print(table);
             }
         }
-        for (String note : RegionText.notes(status)) {
+        List<String> notes = new ArrayList<>(RegionText.reasons(status));
+        notes.addAll(RegionText.notes(status));
+        for (String note : notes) {
             context.println(note.replaceAll("\\p{Cc}", "?"));
         }
+    }
+
+    private static String callers(FailoverStatus service) {
+        ServiceFailover active = service.getActive();
+        String whole = service.hasActive() && !active.getSubsetsOnly() ? active.getTarget() : "local";
+        return active.getSubsetsList().stream()
+                .filter(subset -> !subset.getTarget().equals(whole))
+                .map(subset -> "," + subset.getSubset() + "=" + subset.getTarget())
+                .collect(Collectors.joining("", whole, ""));
     }
 }

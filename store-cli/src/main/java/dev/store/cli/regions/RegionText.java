@@ -2,7 +2,9 @@ package dev.store.cli.regions;
 
 import dev.store.api.v1.CopyDifferences;
 import dev.store.api.v1.CopyStatus;
+import dev.store.api.v1.CopyingRegion;
 import dev.store.api.v1.FailoverStatus;
+import dev.store.api.v1.HomeProblem;
 import dev.store.api.v1.RegionImport;
 import dev.store.api.v1.RegionLink;
 import dev.store.api.v1.RegionSelection;
@@ -32,15 +34,23 @@ public final class RegionText {
         }
 
         public String age() {
-            return status.hasAgeMs() ? Text.duration(Math.max(1_000, status.getAgeMs() + 999)) : "-";
+            return status.hasAgeMs() ? roundedUp(status.getAgeMs()) : "-";
         }
     }
 
     private RegionText() {}
 
+    static String roundedUp(long millis) {
+        return Text.duration(Math.max(1_000, millis + 999));
+    }
+
     public static List<Copy> copies(RegionStatusResponse status) {
+        return copies(status.getImportsList());
+    }
+
+    static List<Copy> copies(List<RegionImport> imports) {
         List<Copy> copies = new ArrayList<>();
-        for (RegionImport one : status.getImportsList()) {
+        for (RegionImport one : imports) {
             RegionSelection selection = one.getSelection();
             if (one.hasServices()) {
                 copies.add(new Copy(one, "services", one.getServices(), String.join(",", selection.getServicesList())));
@@ -65,6 +75,16 @@ public final class RegionText {
         return copy.getState() == CopyStatus.State.STATE_FRESH || copy.getState() == CopyStatus.State.STATE_PAUSED;
     }
 
+    /** Why each service fails over. */
+    static List<String> reasons(RegionStatusResponse status) {
+        return status.getFailoversList().stream()
+                .filter(service -> !service.getActive().getReason().isEmpty()
+                        && !service.getActive().getEvacuation())
+                .map(service -> "namespace " + service.getNamespace() + ": " + service.getService() + ": "
+                        + service.getActive().getReason())
+                .toList();
+    }
+
     /** What an operator should look at, apart from the states of the copies and the active failovers. */
     public static List<String> notes(RegionStatusResponse status) {
         List<String> notes = new ArrayList<>();
@@ -77,6 +97,13 @@ public final class RegionText {
                     .forEach(kept -> notes.add(copy.name() + ": " + kept + "; it is kept until `store region resume "
                             + copy.of.getRegion() + " --accept`"));
         }
+        for (CopyingRegion region : status.getCopyingRegionsList()) {
+            copies(region.getImportsList()).stream()
+                    .filter(copy -> !copy.status.getError().isEmpty())
+                    .forEach(copy -> notes.add("region " + region.getRegion() + " reported of its " + copy.name() + ": "
+                            + copy.status.getError()));
+        }
+        status.getHomeProblemsList().forEach(problem -> notes.add(problem.getText()));
         if (status.getEvacuated()) {
             notes.add("this region is evacuated; services that stay here for lack of a failover policy: "
                     + status.getWithoutFailover());
@@ -84,9 +111,14 @@ public final class RegionText {
         for (FailoverStatus service : status.getFailoversList()) {
             String namespace = "namespace " + service.getNamespace() + ": ";
             service.getProblemsList().forEach(problem -> notes.add(namespace + problem));
+            service.getUnservedSubsetsList()
+                    .forEach(subset -> notes.add(namespace + "calls to subset " + subset + " of " + service.getService()
+                            + " fail, because it has no healthy instance here or in "
+                            + String.join(", ", service.getTargetsList())));
             if (service.getNotEvacuated()) {
                 notes.add(namespace + service.getService()
-                        + " is not evacuated, because no fresh region has healthy instances of it");
+                        + " is not evacuated, because no fresh region has healthy instances of it"
+                        + (service.getActive().getEvacuation() ? " for every subset that gets calls" : ""));
             }
         }
         return notes;
@@ -104,8 +136,37 @@ public final class RegionText {
                     .field("history", link.getHistory());
             strings(json, "endpoints", link.getEndpointsList()).endObject();
         }
-        json.endArray().array("copies");
-        for (Copy copy : copies(status)) {
+        writeCopies(json.endArray(), status.getImportsList()).array("copying_regions");
+        for (CopyingRegion region : status.getCopyingRegionsList()) {
+            json.object().field("region", region.getRegion()).field("last_contact_ms", region.getLastContactMs());
+            writeCopies(json, region.getImportsList()).endObject();
+        }
+        json.endArray().array("home_problems");
+        for (HomeProblem problem : status.getHomeProblemsList()) {
+            json.object()
+                    .field("namespace", problem.getNamespace())
+                    .field("group", problem.getGroup())
+                    .field("text", problem.getText())
+                    .endObject();
+        }
+        json.endArray().array("failovers");
+        for (FailoverStatus service : status.getFailoversList()) {
+            json.object()
+                    .field("namespace", service.getNamespace())
+                    .field("service", service.getService())
+                    .field("active", service.getActive().getTarget())
+                    .field("reason", service.getActive().getReason())
+                    .field("not_evacuated", service.getNotEvacuated());
+            strings(json, "unserved_subsets", service.getUnservedSubsetsList());
+            strings(strings(json, "targets", service.getTargetsList()), "problems", service.getProblemsList())
+                    .endObject();
+        }
+        return json.endArray();
+    }
+
+    private static Json writeCopies(Json json, List<RegionImport> imports) {
+        json.array("copies");
+        for (Copy copy : copies(imports)) {
             json.object()
                     .field("region", copy.of.getRegion())
                     .field("namespace", copy.of.getNamespace())
@@ -117,16 +178,6 @@ public final class RegionText {
                 json.field("age_ms", copy.status.getAgeMs());
             }
             strings(json, "kept", copy.status.getKeptList()).endObject();
-        }
-        json.endArray().array("failovers");
-        for (FailoverStatus service : status.getFailoversList()) {
-            json.object()
-                    .field("namespace", service.getNamespace())
-                    .field("service", service.getService())
-                    .field("active", service.getActive().getTarget())
-                    .field("not_evacuated", service.getNotEvacuated());
-            strings(strings(json, "targets", service.getTargetsList()), "problems", service.getProblemsList())
-                    .endObject();
         }
         return json.endArray();
     }

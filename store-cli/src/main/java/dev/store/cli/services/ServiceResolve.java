@@ -12,6 +12,7 @@ import dev.store.cli.command.Listing;
 import dev.store.cli.command.NamedValues;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Columns;
+import dev.store.cli.print.Text;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -148,8 +149,8 @@ final class ServiceResolve extends CallCommand {
         }
         if (response.hasFailover() && !json()) {
             context.err()
-                    .println("store: " + service + " fails over to "
-                            + response.getFailover().getTarget());
+                    .println("store: " + service + " fails over: "
+                            + Text.escapeControls(response.getFailover().getReason()));
         }
         Listing<InstanceState> instances = listing("instances", COLUMNS);
         instances.add(response.getInstancesList());
@@ -160,6 +161,7 @@ final class ServiceResolve extends CallCommand {
                         .field("known", response.getKnown())
                         .field("protected", response.getProtected())
                         .field("failover", response.getFailover().getTarget())
+                        .field("failover_reason", response.getFailover().getReason())
                         .field("local", response.getLocal())
                         .field("more", response.getMore())
                         .field("last_change_revision", response.getLastChangeRevision()));

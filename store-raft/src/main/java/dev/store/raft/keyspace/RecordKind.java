@@ -65,6 +65,8 @@ public enum RecordKind {
     REGION_IMPORT('I'),
     /** The progress of one part of an import: region, part. */
     REGION_SYNC('P'),
+    /** The home of a group that has been detached, as a {@code store.v1.GroupHome}: group. From feature level 15. */
+    REGION_HOME('O'),
     /** A user: name. This and all following kinds exist only in the namespace {@code default}. */
     USER('u'),
     /** A role: name. */

@@ -29,7 +29,7 @@ import reactor.core.scheduler.Schedulers;
 
 /**
  * A Spring Cloud load balancer that applies the service's policies in Store: routes, algorithm, zone preference and
- * outlier ejection. It only chooses the instance, so timeouts and retries remain those of the HTTP client.
+ * outlier ejection. It only chooses the instance, so timeouts remain those of the HTTP client. {@link Attempts} adds the retries.
  */
 final class StoreLoadBalancer
         implements ReactorServiceInstanceLoadBalancer, LoadBalancerLifecycle<Object, Object, ServiceInstance> {
@@ -62,6 +62,11 @@ final class StoreLoadBalancer
             this.pick = pick;
         }
 
+        void fail(Throwable failure) {
+            timer.dispose();
+            pick.failed(failure);
+        }
+
         /** Only the first outcome counts. */
         void end(boolean success) {
             timer.dispose();
@@ -81,13 +86,22 @@ final class StoreLoadBalancer
     @Override
     @SuppressWarnings("rawtypes")
     public Mono<Response<ServiceInstance>> choose(Request request) {
+        return choose(request, ServiceBalancer::pick);
+    }
+
+    /** Picks an instance, like {@link ServiceBalancer#pick(DescribedCall, String)}. */
+    interface Picker {
+        ServiceBalancer.Pick pick(ServiceBalancer balancer, DescribedCall call, String key);
+    }
+
+    Mono<Response<ServiceInstance>> choose(Request<?> request, Picker picker) {
         ServiceBalancer balancer = services.balancer(service);
         return Mono.defer(() -> {
             Disposable.Swap onCancel = Disposables.swap();
             return Mono.fromFuture(balancer::ready)
                     .timeout(pickTimeout)
                     .<Response<ServiceInstance>>map(known -> {
-                        Chosen chosen = choose(balancer, request);
+                        Chosen chosen = choose(balancer, request, picker);
                         onCancel.replace(() -> chosen.end(false));
                         return new DefaultResponse(chosen);
                     })
@@ -97,10 +111,10 @@ final class StoreLoadBalancer
         });
     }
 
-    private Chosen choose(ServiceBalancer balancer, Request<?> request) {
+    private Chosen choose(ServiceBalancer balancer, Request<?> request, Picker picker) {
         DefaultRequestContext context = request.getContext() instanceof DefaultRequestContext given ? given : null;
         String hint = context == null || context.getHint() == null ? NO_HINT : context.getHint();
-        Chosen chosen = new Chosen(balancer.pick(describe(context), hint.equals(NO_HINT) ? "" : hint));
+        Chosen chosen = new Chosen(picker.pick(balancer, describe(context), hint.equals(NO_HINT) ? "" : hint));
         if (context == null || context.getClientRequest() == null) {
             // A caller that only asks for an instance reports no outcome.
             chosen.end(true);
@@ -144,6 +158,9 @@ final class StoreLoadBalancer
     public void onComplete(CompletionContext<Object, ServiceInstance, Object> call) {
         Response<ServiceInstance> response = call.getLoadBalancerResponse();
         if (response != null && response.hasServer() && response.getServer() instanceof Chosen chosen) {
+            if (call.getThrowable() != null) {
+                chosen.fail(call.getThrowable());
+            }
             boolean responded = call.status() == CompletionContext.Status.SUCCESS
                     && !(call.getClientResponse() instanceof ResponseData data
                             && data.getHttpStatus() != null

@@ -46,7 +46,7 @@ record RecordResource(AccessKind kind, NameRange names, boolean isSettings) {
             case ORIGIN, VERSION_FLOORS, CONFIG_USE -> null;
             // A release changes no entry by itself. The records of its versions are checked like any others.
             case CONFIG_RELEASE, CONFIG_RELEASE_STEP -> null;
-            case KEYRING, REGION_LINK, REGION_IMPORT, REGION_SYNC, EVACUATION ->
+            case KEYRING, REGION_LINK, REGION_IMPORT, REGION_SYNC, REGION_HOME, EVACUATION ->
                 new RecordResource(AccessKind.ACCESS_KIND_CLUSTER, NameRange.ALL, true);
             // A request changes no entry. The records that its approval writes are checked like any others.
             case CHANGE_REQUEST, CHANGE_CONTENT -> null;

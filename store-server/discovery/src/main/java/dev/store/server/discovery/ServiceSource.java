@@ -10,12 +10,12 @@ import org.jspecify.annotations.Nullable;
  * Which instances of a service a read or a watch gets.
  *
  * @param failsOver whether it gets what callers do, and not only this cluster's own instances
+ * @param withReserve whether it also gets the instances that callers would get after a failover
  * @param region the region whose copy it gets instead; empty for none
  */
-record ServiceSource(boolean failsOver, String region) {
-
-    private static final ServiceSource CALLERS = new ServiceSource(true, "");
-    private static final ServiceSource LOCAL = new ServiceSource(false, "");
+record ServiceSource(boolean failsOver, boolean withReserve, String region) {
+    private static final ServiceSource CALLERS = new ServiceSource(true, false, "");
+    private static final ServiceSource LOCAL = new ServiceSource(false, false, "");
 
     /** The source that a request names. */
     static ServiceSource of(RegionView regions, String fromRegion, boolean localOnly) {
@@ -24,7 +24,11 @@ record ServiceSource(boolean failsOver, String region) {
         }
         return RegionNames.region("from_region", fromRegion).equals(regions.own())
                 ? LOCAL
-                : new ServiceSource(false, fromRegion);
+                : new ServiceSource(false, false, fromRegion);
+    }
+
+    ServiceSource withReserve(boolean wanted) {
+        return new ServiceSource(failsOver, failsOver && wanted, region);
     }
 
     /** Fails if this cluster does not know the service's instances in the region. An empty list would be a wrong answer. */
@@ -41,6 +45,9 @@ record ServiceSource(boolean failsOver, String region) {
 
     @Nullable
     ServiceSnapshot find(ServiceView view, String namespace, String service) {
+        if (withReserve) {
+            return view.withReserve(namespace, service);
+        }
         return failsOver ? view.forCallers(namespace, service) : view.stored(namespace, storedName(service));
     }
 }

@@ -136,7 +136,8 @@ final class ServiceWatches extends WatchRegistry<ServiceWatches.WatchKey, Servic
             throw InstanceRequests.invalid("from_region", "set", "only in a watch of one service");
         }
         ServiceSource source = ServiceSource.of(
-                sources.regions, request.getFromRegion(), request.getLocalOnly() || request.hasNames());
+                        sources.regions, request.getFromRegion(), request.getLocalOnly() || request.hasNames())
+                .withReserve(request.getWithReserve());
         ServiceWatch.WatchScope scope = new ServiceWatch.WatchScope(
                 caller.namespace(),
                 service,

@@ -92,7 +92,8 @@ final class EventDecoder {
             // The versions of a staged release have the events of a canary release.
             case CONFIG_RELEASE, CONFIG_RELEASE_STEP, CONFIG_USE -> null;
             // Rules and links belong in the audit log.
-            case APPROVAL_RULE, CHANGE_CONTENT, REGION_LINK, REGION_IMPORT, REGION_SYNC, EVACUATION -> null;
+            case APPROVAL_RULE, CHANGE_CONTENT, REGION_LINK, REGION_IMPORT, REGION_SYNC, REGION_HOME, EVACUATION ->
+                null;
             // The feed cannot apply the ACLs of znodes. ZooKeeper's recursive watches do.
             case ZNODE, ZNODE_CHILDREN, ZNODE_SESSION, ZNODE_MULTI -> null;
         };

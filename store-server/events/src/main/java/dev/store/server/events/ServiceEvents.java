@@ -6,10 +6,12 @@ import dev.store.api.v1.EventAction;
 import dev.store.api.v1.EventKind;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
+import dev.store.api.v1.ServiceFailover;
 import dev.store.raft.v1.CheckRecord;
 import dev.store.raft.v1.InstanceRecord;
 import dev.store.raft.v1.ServiceRecord;
 import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the records of service discovery into events. */
@@ -84,8 +86,16 @@ final class ServiceEvents {
             return null;
         }
         boolean samePolicy = now.hasPolicy() && now.getPolicy().equals(before.getPolicy());
-        String move = now.hasFailover() ? "failover to " + now.getFailover().getTarget() : "return from failover";
+        String move = now.hasFailover() ? describe(now.getFailover()) : "return from failover";
         return event.setAction(EventAction.EVENT_ACTION_UPDATED).setPart(samePolicy ? move : "policy");
+    }
+
+    private static String describe(ServiceFailover failover) {
+        return failover.getSubsetsOnly()
+                ? failover.getSubsetsList().stream()
+                        .map(subset -> "subset " + subset.getSubset() + " to " + subset.getTarget())
+                        .collect(Collectors.joining(", ", "failover of ", ""))
+                : "failover to " + failover.getTarget();
     }
 
     private static ChangeEvent.InstanceDetails.Builder details(List<String> key) {

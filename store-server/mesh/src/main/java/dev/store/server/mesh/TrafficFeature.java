@@ -3,6 +3,7 @@ package dev.store.server.mesh;
 import dev.store.server.configuration.ConfigModule;
 import dev.store.server.discovery.DiscoveryModule;
 import dev.store.server.discovery.directory.ServiceDirectory;
+import dev.store.server.discovery.view.ServiceView;
 import dev.store.server.kernel.module.Assembly;
 import dev.store.server.kernel.module.Feature;
 import dev.store.server.mesh.gateway.GatewayCertificates;
@@ -22,7 +23,9 @@ public final class TrafficFeature implements Feature {
         ServiceDirectory known = node.get(DiscoveryModule.class).known();
         ServiceDirectory called = known.forCallers();
         PolicyParser policyParser = new PolicyParser(ConfigModule.trees());
-        PolicyView policies = new PolicyView(policyParser);
+        ServiceView services = node.get(DiscoveryModule.class).view();
+        PolicyView policies = new PolicyView(policyParser, services::subsetsChanged);
+        services.routeBy(policies::subsetsOf);
         GatewayParser gatewayParser = new GatewayParser(ConfigModule.trees());
         GatewayView gateways = new GatewayView(gatewayParser);
         GatewayCertificates certificates = new GatewayCertificates();

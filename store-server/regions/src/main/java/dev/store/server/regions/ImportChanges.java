@@ -23,6 +23,7 @@ import dev.store.api.v1.RegionsGrpc;
 import dev.store.api.v1.SetLinkRequest;
 import dev.store.api.v1.SetLinkResponse;
 import dev.store.raft.Caller;
+import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
@@ -106,6 +107,7 @@ record ImportChanges(RegionContext context, SourceClients sources) {
             Selections.without(groups, before.value().getSelection().getGroupsList())
                     .forEach(group -> command.whenNonePutAfter(RecordKey.of(RecordKind.CONFIG, group), checked)
                             .whenNonePutAfter(RecordKey.of(RecordKind.CONFIG_SCHEMA, group), checked));
+            groups.forEach(group -> new HomeRecords(context).imports(command, id, group));
             revision = commit(command);
         }
         return RegionImportResponse.newBuilder()
@@ -317,7 +319,14 @@ record ImportChanges(RegionContext context, SourceClients sources) {
         RegionSelection removed = Selections.validated(request.getSelection());
         begin();
         RegionView.Stored<RegionImportRecord> before = context.regions().imported(id);
-        RegionSelection unknown = Selections.without(removed, before.value().getSelection());
+        HomeRecords homes = new HomeRecords(context);
+        RegionSelection moved = RegionSelection.newBuilder()
+                .addAllGroups(removed.getGroupsList().stream()
+                        .filter(group -> homes.canDetach(id, group, request.getSplit()))
+                        .toList())
+                .build();
+        RegionSelection unknown =
+                Selections.without(Selections.without(removed, before.value().getSelection()), moved);
         if (Selections.isEmpty(removed) || !Selections.isEmpty(unknown)) {
             throw new StoreException(
                     ErrorCode.REGION_NOT_FOUND,
@@ -333,8 +342,20 @@ record ImportChanges(RegionContext context, SourceClients sources) {
                 .addAllAcceptedGroups(
                         Selections.without(before.value().getAcceptedGroupsList(), removed.getGroupsList()))
                 .build();
+        boolean moves = removed.getGroupsCount() > 0 && !request.getSplit();
+        if (moves) {
+            var _ = homes.enable().join();
+        }
+        RecordCommand command = command(caller, id, before, after, false);
+        removed.getGroupsList().forEach(group -> homes.detach(command, id, group, request.getSplit()));
         return RegionDetachResponse.newBuilder()
-                .setHeader(context.server().headers().at(write(caller, id, before, after)))
+                .setHeader(context.server().headers().at(commit(command)))
+                .addAllWarnings(
+                        moves && !homes.isEnabled()
+                                ? List.of("region " + id.region()
+                                        + " will not learn of this, and goes on accepting writes, because this cluster is"
+                                        + " below feature level " + FeatureLevel.STAGED_RELEASES)
+                                : List.of())
                 .build();
     }
 

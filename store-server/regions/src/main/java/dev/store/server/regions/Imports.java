@@ -1,18 +1,17 @@
 package dev.store.server.regions;
 
+import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import dev.store.api.client.Calls;
 import dev.store.api.client.StoreClient;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.MemberRole;
-import dev.store.api.v1.RegionLink;
 import dev.store.raft.NamedThreads;
 import dev.store.raft.ReplicaInfo;
 import dev.store.server.discovery.regions.CopyProgress;
 import dev.store.server.discovery.regions.ImportFence;
 import dev.store.server.discovery.regions.ImportId;
-import dev.store.server.discovery.regions.RegionView;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -24,13 +23,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's job that keeps one {@link ImportSession} running for each part of each import. It has its own threads, which start with the
+ * The leader's job that keeps one {@link ImportSession} running for each part of each import, and a {@link LinkExchange} for each link. It has its own threads, which start with the
  * first link, so neither a dead link nor a large copy delays anything else. One run is active at a time, and only it uses the maps.
  */
 final class Imports implements AutoCloseable {
@@ -58,6 +56,7 @@ final class Imports implements AutoCloseable {
     private final AtomicBoolean running = new AtomicBoolean();
     private final Map<Key, Running> sessions = new ConcurrentHashMap<>();
     private final Map<SourceClients.Source, StoreClient> clients = new ConcurrentHashMap<>();
+    private final Map<SourceClients.Source, LinkExchange> exchanges = new ConcurrentHashMap<>();
     private long runs;
 
     /** The state of the imports when their leftovers were last deleted; null if a new leader has not looked yet. */
@@ -75,13 +74,17 @@ final class Imports implements AutoCloseable {
                 && info.ready()
                 && context.server().records().reached() >= 0;
         Object state = leads ? List.of(info.term(), Map.copyOf(context.regions().imports())) : null;
-        boolean idle = sessions.isEmpty() && clients.isEmpty() && Objects.equals(state, swept);
-        if ((!idle || (leads && !context.regions().imports().isEmpty()))
+        boolean idle = sessions.isEmpty() && exchanges.isEmpty() && clients.isEmpty() && Objects.equals(state, swept);
+        if ((!idle || (leads && !context.regions().links().isEmpty()))
                 && !threads.isShutdown()
                 && running.compareAndSet(false, true)) {
             threads.execute(() -> {
                 try {
-                    run(leads ? wanted(info.term()) : Set.of());
+                    Map<String, SourceClients.Source> links = leads
+                            ? Map.copyOf(Maps.transformValues(
+                                    context.regions().links(), link -> sources.source(link.value())))
+                            : Map.of();
+                    run(wanted(links, info.term()), Set.copyOf(links.values()));
                     sweep(state);
                 } catch (RuntimeException e) {
                     LOG.debug("could not update the imports yet", e);
@@ -92,12 +95,12 @@ final class Imports implements AutoCloseable {
         }
     }
 
-    private Set<Key> wanted(long term) {
+    private Set<Key> wanted(Map<String, SourceClients.Source> links, long term) {
         boolean open = context.server().authorizer().table().mode() != AccessMode.ACCESS_MODE_ENFORCE;
         Set<Key> wanted = new HashSet<>();
-        Map<RegionLink, SourceClients.Source> known = new HashMap<>();
+
         context.regions().imports().forEach((id, settings) -> {
-            RegionView.Stored<RegionLink> link = context.regions().links().get(id.region());
+            SourceClients.Source link = links.get(id.region());
             for (ImportId.Part part : ImportId.Part.values()) {
                 boolean paused =
                         part == ImportId.Part.CONFIGURATION && settings.value().getPaused();
@@ -106,7 +109,7 @@ final class Imports implements AutoCloseable {
                             id,
                             part,
                             settings.revision(),
-                            known.computeIfAbsent(link.value(), sources::source),
+                            link,
                             term,
                             open
                                     && part == ImportId.Part.CONFIGURATION
@@ -117,7 +120,16 @@ final class Imports implements AutoCloseable {
         return wanted;
     }
 
-    private void run(Set<Key> wanted) {
+    /** Why the last exchange with each region failed. Only the leader knows. */
+    Map<String, StoreException> exchangeFailures() {
+        Map<String, StoreException> failures = new HashMap<>();
+        exchanges.forEach(
+                (source, exchange) -> failures.computeIfAbsent(source.link().getRegion(), _ -> exchange.failure()));
+        return failures;
+    }
+
+    private void run(Set<Key> wanted, Set<SourceClients.Source> links) {
+        Set<Key> known = Set.copyOf(sessions.keySet());
         long now = System.nanoTime();
         sessions.forEach((key, old) -> {
             if (!wanted.contains(key) || (old.session.hasEnded() && now - old.startedNanos > RESTART_NANOS)) {
@@ -125,20 +137,28 @@ final class Imports implements AutoCloseable {
                 sessions.remove(key);
             }
         });
-        Set<SourceClients.Source> used = wanted.stream().map(Key::source).collect(Collectors.toSet());
-        Set.copyOf(Sets.difference(clients.keySet(), used))
+        exchanges.keySet().retainAll(links);
+        Set.copyOf(Sets.difference(clients.keySet(), links))
                 .forEach(link -> Objects.requireNonNull(clients.remove(link)).close());
         // A member that has lost the leadership knows nothing of later proofs.
         context.progress()
                 .retain((id, part) -> !wanted.isEmpty()
                         && part.isIn(context.regions().imported(id).value().getSelection()));
-        Sets.difference(wanted, sessions.keySet()).immutableCopy().forEach(key -> start(key, now));
+        Sets.difference(wanted, sessions.keySet())
+                .immutableCopy()
+                .forEach(key -> start(key, !known.contains(key), now));
+        for (SourceClients.Source link : links) {
+            exchanges
+                    .computeIfAbsent(link, _ -> new LinkExchange(context, link.link()))
+                    .tick(() -> clients.computeIfAbsent(link, sources::open));
+        }
         if (++runs % RUNS_PER_TICK == 0) {
             sessions.values().forEach(one -> one.session.tick());
         }
     }
 
-    private void start(Key key, long now) {
+    /** @param changed whether the settings or the leader are new, so that an earlier error says nothing */
+    private void start(Key key, boolean changed, long now) {
         ImportFence fence = new ImportFence(context.server(), context.regions(), key.id, key.part);
         CopyProgress.Tracker progress = context.progress().track(key.id, key.part, fence.selection());
         if (key.exposesSecrets) {
@@ -148,6 +168,9 @@ final class Imports implements AutoCloseable {
         }
         try {
             Calls source = clients.computeIfAbsent(key.source, sources::open).calls();
+            if (changed) {
+                progress.failed("");
+            }
             ImportSession session =
                     new ImportSession(key.source.link(), source, context.part(key.part), fence, progress, threads);
             sessions.put(key, new Running(session, now));

@@ -3,36 +3,44 @@ package dev.store.server.regions;
 import com.google.common.collect.Sets;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.CopyStatus;
+import dev.store.api.v1.CopyingRegion;
 import dev.store.api.v1.FailoverStatus;
+import dev.store.api.v1.HomeProblem;
 import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.RegionImport;
-import dev.store.api.v1.RegionSelection;
 import dev.store.api.v1.RegionStatusRequest;
 import dev.store.api.v1.RegionStatusResponse;
+import dev.store.api.v1.ServiceSummary;
 import dev.store.raft.Caller;
 import dev.store.raft.ReplicaInfo;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
-import dev.store.server.discovery.directory.ResolvedService;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.discovery.regions.FailoverTargets;
 import dev.store.server.discovery.regions.ImportId;
 import dev.store.server.discovery.regions.RegionNames;
+import dev.store.server.discovery.view.FailoverRoute;
+import dev.store.server.discovery.view.ServiceView;
+import dev.store.server.discovery.view.ServiceViewDirectory;
 import dev.store.server.kernel.grpc.UnaryResponses;
 import dev.store.server.kernel.metrics.MetricsCollector;
 import dev.store.server.kernel.peer.ClusterSurvey;
+import dev.store.server.peer.v1.NoteCopiesResponse;
 import dev.store.server.peer.v1.RegionPeerGrpc;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -44,11 +52,17 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
     private static final String HIDDEN = "(you may not read the details)";
 
     private final RegionContext context;
+    private final ServiceView view;
     private final ServiceDirectory services;
+    private final CopyingRegions copying;
+    private final Imports imports;
 
-    RegionReport(RegionContext context, ServiceDirectory services) {
+    RegionReport(RegionContext context, ServiceView view, CopyingRegions copying, Imports imports) {
         this.context = context;
-        this.services = services;
+        this.view = view;
+        this.services = new ServiceViewDirectory(view);
+        this.copying = copying;
+        this.imports = imports;
     }
 
     CompletableFuture<RegionStatusResponse> status(Caller caller, RegionStatusRequest request) {
@@ -73,6 +87,16 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
         UnaryResponses.respond(call, this::here);
     }
 
+    @Override
+    public void noteCopies(CopyingRegion report, StreamObserver<NoteCopiesResponse> call) {
+        copying.note(report);
+        UnaryResponses.respond(call, () -> CompletableFuture.completedFuture(NoteCopiesResponse.getDefaultInstance()));
+    }
+
+    private List<HomeProblem> homeProblems() {
+        return new HomeProblems(context.regions(), imports.exchangeFailures()).all();
+    }
+
     private CompletableFuture<RegionStatusResponse> here() {
         ReadOptions local = ReadOptions.newBuilder()
                 .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
@@ -85,91 +109,61 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
                             .setHeader(context.server().headers().at(revision))
                             .setRegion(context.regions().own())
                             .setEvacuated(context.regions().isEvacuated())
-                            .addAllImports(imports());
+                            .addAllImports(context.imports())
+                            .addAllCopyingRegions(copying.all())
+                            .addAllHomeProblems(homeProblems());
                     context.regions().links().values().forEach(link -> status.addLinks(link.value()));
                     addFailovers(status);
                     return status.build();
                 }));
     }
 
-    private List<RegionImport> imports() {
-        List<RegionImport> imports = new ArrayList<>();
-        context.regions().imports().forEach((id, settings) -> {
-            RegionSelection selection = settings.value().getSelection();
-            RegionImport.Builder one = RegionImport.newBuilder()
-                    .setNamespace(id.namespace())
-                    .setRegion(id.region())
-                    .setSelection(selection);
-            if (ImportId.Part.SERVICES.isIn(selection)) {
-                one.setServices(status(id, ImportId.Part.SERVICES));
-            }
-            if (ImportId.Part.CONFIGURATION.isIn(selection)) {
-                one.setConfiguration(status(id, ImportId.Part.CONFIGURATION));
-            }
-            imports.add(one.build());
-        });
-        return imports;
-    }
-
-    private CopyStatus status(ImportId id, ImportId.Part part) {
-        CopyStatus status = context.progress().status(id, part);
-        if (!context.regions().links().containsKey(id.region())) {
-            return status.toBuilder()
-                    .setState(CopyStatus.State.STATE_STALE)
-                    .setError("there is no link to " + id.region())
-                    .build();
-        }
-        return context.server().replica().isLeader() || status.getState() == CopyStatus.State.STATE_PAUSED
-                ? status
-                : status.toBuilder()
-                        .setError("this cluster's leader does not respond")
-                        .build();
-    }
-
     private void addFailovers(RegionStatusResponse.Builder status) {
         FailoverTargets targets = new FailoverTargets(context.regions(), services);
         List<FailoverStatus> all = new ArrayList<>();
         for (String namespace : new TreeSet<>(services.namespaces())) {
-            withFailover(namespace).forEach(service -> {
+            for (FailoverRoute route : view.routes(namespace)) {
+                ServiceSummary service = route.local();
                 FailoverStatus.Builder one = FailoverStatus.newBuilder()
                         .setNamespace(namespace)
-                        .setService(service.name())
-                        .addAllTargets(service.policy().getFailoverList())
-                        .addAllProblems(targets.problems(namespace, service.name(), service.policy()));
-                ResolvedService called =
-                        Objects.requireNonNullElse(services.forCallers().service(namespace, service.name()), service);
-                if (called.failsOver()) {
-                    one.setActive(called.failover());
+                        .setService(service.getService())
+                        .addAllTargets(service.getPolicy().getFailoverList())
+                        .addAllProblems(targets.problems(namespace, service.getService(), service.getPolicy()))
+                        .addAllUnservedSubsets(route.unserved())
+                        .setNotEvacuated(status.getEvacuated() && route.staysHere());
+                if (route.failsOver()) {
+                    one.setActive(route.current().toBuilder().setReason(route.reason()));
                 }
-                one.setNotEvacuated(status.getEvacuated()
-                        && !called.failover().getEvacuation()
-                        && !service.serving().isEmpty());
                 all.add(one.build());
-            });
+            }
             if (status.getEvacuated()) {
                 status.setWithoutFailover(status.getWithoutFailover()
                         + Sets.difference(services.populated(namespace), services.withFailover(namespace))
                                 .size());
             }
         }
-        all.sort(Comparator.comparing((FailoverStatus one) -> one.getProblemsCount() == 0 && !one.getNotEvacuated())
-                .thenComparing(one -> !one.hasActive()));
+        all.sort(Comparator.comparing((FailoverStatus one) ->
+                        one.getProblemsCount() + one.getUnservedSubsetsCount() == 0 && !one.getNotEvacuated())
+                .thenComparing(one -> !one.hasActive())
+                .thenComparing(FailoverStatus::getNamespace)
+                .thenComparing(FailoverStatus::getService));
         status.addAllFailovers(all.subList(0, Math.min(MAX_FAILOVERS, all.size())));
     }
 
-    private Stream<ResolvedService> withFailover(String namespace) {
-        return services.withFailover(namespace).stream()
-                .flatMap(name -> Stream.ofNullable(services.service(namespace, name)));
+    private Stream<FailoverRoute> routes() {
+        return view.namespaces().stream().flatMap(namespace -> view.routes(namespace).stream());
     }
 
     /** The reason for which a group is held can name and quote its entries, and those of other groups that use them. */
     private RegionStatusResponse visible(Caller caller, RegionStatusResponse full) {
         PermissionSet permissions = context.server().authorizer().permissions(caller);
         RegionStatusResponse.Builder status = full.toBuilder();
-        for (RegionImport.Builder one : status.getImportsBuilderList()) {
-            if (one.hasConfiguration()
-                    && !permissions.allows(RequiredPermission.read(
-                            AccessKind.ACCESS_KIND_CONFIGURATION, one.getNamespace(), RegionNames.range("*")))) {
+        Predicate<String> hidden = namespace -> !permissions.allows(
+                RequiredPermission.read(AccessKind.ACCESS_KIND_CONFIGURATION, namespace, RegionNames.range("*")));
+        List<RegionImport.Builder> copies = new ArrayList<>(status.getImportsBuilderList());
+        status.getCopyingRegionsBuilderList().forEach(region -> copies.addAll(region.getImportsBuilderList()));
+        for (RegionImport.Builder one : copies) {
+            if (one.hasConfiguration() && hidden.test(one.getNamespace())) {
                 CopyStatus.Builder copy = one.getConfigurationBuilder();
                 List<String> kept = copy.getKeptCount() == 0 ? List.of() : List.of(HIDDEN);
                 copy.setError(copy.getError().isEmpty() ? "" : HIDDEN)
@@ -194,36 +188,50 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
                 .addAllTargets(targets)
                 .clearProblems()
                 .addAllProblems(problems);
+        List<String> unserved = Collections.nCopies(one.getUnservedSubsetsCount(), "(hidden)");
+        one.clearUnservedSubsets().addAllUnservedSubsets(unserved);
         if (one.hasActive()) {
-            one.getActiveBuilder().setTarget(shown.apply(one.getActive().getTarget()));
+            one.getActiveBuilder()
+                    .setTarget(shown.apply(one.getActive().getTarget()))
+                    .clearSubsets()
+                    .clearReason();
         }
     }
 
     boolean isUsed() {
         return !context.regions().links().isEmpty()
+                || !context.regions().moved().isEmpty()
+                || !copying.all().isEmpty()
                 || context.regions().isEvacuated()
                 || services.namespaces().stream()
                         .anyMatch(namespace -> !services.withFailover(namespace).isEmpty());
     }
 
-    /** One line for each region with a stale copy. Any caller with a permission sees them, so they name no data. */
+    /** One line for each kind of problem. Any caller with a permission sees them, so they name no data. */
     List<String> problems() {
         if (!context.server().replica().isLeader()) {
             return List.of();
         }
-        return imports().stream()
+        Set<String> problems = new LinkedHashSet<>();
+        context.imports().stream()
                 .filter(one -> Stream.of(one.getServices(), one.getConfiguration())
                         .anyMatch(copy -> copy.getState() == CopyStatus.State.STATE_STALE))
-                .map(one -> "the copy from region " + one.getRegion() + " is stale; see \"store region status\"")
-                .distinct()
+                .forEach(one -> problems.add("the copy from region " + one.getRegion() + " is stale"));
+        homeProblems()
+                .forEach(one -> problems.add(
+                        one.getGroup().isEmpty()
+                                ? one.getText()
+                                : "the home of a group has moved, and the regions are not reconciled"));
+        if (routes().anyMatch(route -> !route.unserved().isEmpty())) {
+            problems.add("a subset that gets calls has no healthy instance here or in a failover target");
+        }
+        return problems.stream()
+                .map(problem -> problem + "; see \"store region status\"")
                 .toList();
     }
 
     void measure(MetricsCollector metrics) {
-        long failovers = services.namespaces().stream()
-                .flatMap(this::withFailover)
-                .filter(ResolvedService::failsOver)
-                .count();
+        long failovers = routes().filter(FailoverRoute::failsOver).count();
         metrics.gauge(
                         "store_services_failing_over",
                         "Number of services whose callers are sent to another region or a standby.",
@@ -233,15 +241,15 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
                         "Whether this region is evacuated.",
                         context.regions().isEvacuated());
         if (context.server().replica().isLeader()) {
-            List<RegionImport> imports = imports();
+            List<RegionImport> all = context.imports();
             forEachPart(
-                    imports,
+                    all,
                     (copy, labels) -> metrics.gauge(
                             "store_region_copy_stale",
                             "Whether the source has not confirmed a copy for 30 s. Only the leader reports it.",
                             copy.getState() == CopyStatus.State.STATE_STALE,
                             labels));
-            forEachPart(imports, (copy, labels) -> {
+            forEachPart(all, (copy, labels) -> {
                 if (copy.hasAgeMs()) {
                     metrics.gauge(
                             "store_region_copy_age_seconds",

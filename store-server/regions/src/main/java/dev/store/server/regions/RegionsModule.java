@@ -71,9 +71,10 @@ public final class RegionsModule implements ServerModule {
                 new CopiedConfiguration(configuration.context(), server, regions));
         RegionContext context = new RegionContext(server, regions, discovery.progress(), parts);
         SourceClients sources = new SourceClients(server.settings().cluster().linkCredentials());
-        RegionReport opened = new RegionReport(context, discovery.known());
-        report = opened;
+        CopyingRegions copying = new CopyingRegions();
         imports = new Imports(context, sources);
+        RegionReport opened = new RegionReport(context, discovery.view(), copying, imports);
+        report = opened;
         server.threads().every(Imports.INTERVAL, "imports", imports::tick);
         CredentialCheck check = new CredentialCheck(sources, regions);
         credentials = check;
@@ -84,10 +85,11 @@ public final class RegionsModule implements ServerModule {
         });
         server.statusReporter().reportRegions(opened::isUsed);
         ports.grpc().addInternal(opened);
-        ports.grpc().add(bind(context, sources, opened));
+        ports.grpc().add(bind(context, sources, opened, new RegionExchanges(context, copying)));
     }
 
-    private ServerServiceDefinition bind(RegionContext context, SourceClients sources, RegionReport status) {
+    private ServerServiceDefinition bind(
+            RegionContext context, SourceClients sources, RegionReport status, RegionExchanges exchanges) {
         ImportChanges changes = new ImportChanges(context, sources);
         LinkChanges links = new LinkChanges(context, sources, changes);
         Exports exports = new Exports(context, exporters);
@@ -111,6 +113,8 @@ public final class RegionsModule implements ServerModule {
                         RegionsGrpc.getDescribeMethod(),
                         Exports.permission(RegionDescribeRequest::getSelection),
                         exports::describe)
+                .as(WorkClass.CHANGE)
+                .unary(RegionsGrpc.getExchangeMethod(), RegionExchanges.PERMISSION, exchanges::respond)
                 .as(WorkClass.CHANGE)
                 .pipelined(
                         RegionsGrpc.getExportMethod(),

@@ -451,4 +451,14 @@ class CopiedGroupsTest extends TwoRegions {
         assertThat(eu.entry("shared/z-target").getRevision())
                 .isLessThanOrEqualTo(eu.entry("shared/a0-0").getRevision());
     }
+
+    @Test
+    void aShellsSubstitutionThatOnlyWarnsAtHomeIsCopied() {
+        eu.importFrom(us, groups("shared"));
+        for (String content : List.of("path: ${PATH/usr}", "path: ${PATH/usr}:${HOME/old}")) {
+            us.publish("shared/run", content);
+            eu.awaitCurrent(us);
+        }
+        assertThat(eu.entry("shared/run").getOrigin().getVersion()).isEqualTo(2);
+    }
 }

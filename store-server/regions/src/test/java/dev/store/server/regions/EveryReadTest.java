@@ -2,8 +2,12 @@ package dev.store.server.regions;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.api.client.StoreClient;
+import dev.store.api.discovery.BalancerOptions;
+import dev.store.api.discovery.ServiceBalancer;
 import dev.store.api.v1.EvacuateRequest;
 import dev.store.api.v1.ServicePolicy;
+import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +20,7 @@ import java.util.Locale;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +36,7 @@ import org.xbill.DNS.Type;
 @Tag("slow")
 class EveryReadTest extends TwoRegions {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
-    private static final Pattern ADDRESS = Pattern.compile("10\\.[12]\\.0\\.1");
+    private static final Pattern ADDRESS = Pattern.compile("10\\.[12]\\.0\\.\\d+");
     private static final String LOCAL = "10.1.0.1";
     private static final String TARGET = "10.2.0.1";
 
@@ -47,7 +52,10 @@ class EveryReadTest extends TwoRegions {
         DRAINED,
         FAILED,
         REMOVED,
-        EVACUATED
+        PROTECTED,
+        EVACUATED,
+        /** The traffic policy routes to a subset that only the target has. */
+        SUBSET
     }
 
     private final AtomicInteger services = new AtomicInteger();
@@ -73,15 +81,29 @@ class EveryReadTest extends TwoRegions {
             eu.importFrom(us, Region.services(service));
         }
         eu.policy(service, ServicePolicy.newBuilder().addFailover(standby ? "service:" + service + "-lite" : "us"));
-        try {
+        try (StoreClient client = eu.cluster.node(0).connect();
+                ServiceBalancer balancer = client.services().balancer(service, BalancerOptions.DEFAULT)) {
+            balancer.ready().join();
             enter(state, service);
 
             String called = state == State.HEALTHY || (state == State.EVACUATED && standby) ? LOCAL : TARGET;
-            assertThat(eu.addresses(eu.query(service))).as("Resolve").containsExactly(called);
-            assertThat(addresses(dns(service))).as("DNS").containsExactly(called);
+            // These readers know no subsets.
+            List<String> all = state == State.SUBSET ? List.of(LOCAL, TARGET) : List.of(called);
+            assertThat(eu.addresses(eu.query(service))).as("Resolve").isEqualTo(all);
+            assertThat(addresses(dns(service))).as("DNS").isEqualTo(all);
             assertThat(addresses(get("/v1/health/service/" + service + "?passing", "")))
                     .as("Consul")
+                    .isEqualTo(all);
+            assertThat(eu.endpoints(state == State.SUBSET ? service + "#new" : service))
+                    .as("xDS")
                     .containsExactly(called);
+            assertThat(addresses(eu.explain(service).getDestinationsList().toString()))
+                    .as("explain")
+                    .containsExactly(called);
+            // A pick fails if the subscriber has an empty list.
+            TestCluster.await(
+                    "the subscriber's change",
+                    () -> balancer.pick().instance().address().equals(called));
             assertThat(get("/v1/catalog/services", "")).contains('"' + service + '"');
             assertThat(get("/eureka/apps/" + service, ""))
                     .contains(called)
@@ -109,14 +131,17 @@ class EveryReadTest extends TwoRegions {
 
     private void register(Region region, Way way, String service) throws Exception {
         switch (way) {
-            case PERSISTENT -> region.register(service, "1", TARGET);
+            case PERSISTENT ->
+                region.register(Region.instance(service, "1", TARGET).putMetadata("track", "new"));
             case HEARTBEAT ->
-                region.register(
-                        Region.instance(service, "1", TARGET).clearChecks().setTtlMs(600_000));
+                region.register(Region.instance(service, "1", TARGET)
+                        .putMetadata("track", "new")
+                        .clearChecks()
+                        .setTtlMs(600_000));
             case CONSUL ->
                 send(request(region, "/v1/agent/service/register")
                         .PUT(HttpRequest.BodyPublishers.ofString("""
-                    {"Name": "%s", "Address": "%s", "Port": 80, "Connect": {"Native": true}, "Check": {"TTL": "10m", "Status": "passing"}}
+                    {"Name": "%s", "Address": "%s", "Port": 80, "Connect": {"Native": true}, "Meta": {"track": "new"}, "Check": {"TTL": "10m", "Status": "passing"}}
                     """.formatted(service, TARGET))));
             case EUREKA ->
                 send(request(region, "/eureka/apps/" + service)
@@ -124,7 +149,7 @@ class EveryReadTest extends TwoRegions {
                         .POST(HttpRequest.BodyPublishers.ofString(
                                 """
                     {"instance": {"instanceId": "1", "app": "%1$s", "vipAddress": "%1$s", "secureVipAddress": "%1$s", "hostName": "%2$s",
-                      "ipAddr": "%2$s", "status": "UP", "port": {"$": 80, "@enabled": "true"}, "leaseInfo": {"durationInSecs": 600},
+                      "ipAddr": "%2$s", "status": "UP", "metadata": {"track": "new"}, "port": {"$": 80, "@enabled": "true"}, "leaseInfo": {"durationInSecs": 600},
                       "dataCenterInfo": %3$s}}
                     """.formatted(service, TARGET, region == us ? """
                     {"name": "Amazon", "metadata": {"instance-id": "1", "availability-zone": "us-east-1a"}}""" : "{\"name\": \"MyOwn\"}"))));
@@ -137,6 +162,17 @@ class EveryReadTest extends TwoRegions {
             case DRAINED -> eu.register(Region.instance(service, "1", LOCAL).setDraining(true));
             case FAILED -> eu.report(service, "1", false);
             case REMOVED -> eu.deregister(service, "1");
+            case PROTECTED -> {
+                IntStream.rangeClosed(2, 10).forEach(id -> eu.register(service, "" + id, "10.1.0." + id));
+                IntStream.rangeClosed(1, 10).forEach(id -> eu.report(service, "" + id, false));
+                assertThat(eu.discovery()
+                                .resolve(eu.query(service).setEvery(true).build())
+                                .getProtected())
+                        .isTrue();
+            }
+            case SUBSET ->
+                eu.trafficPolicy(
+                        service, "subsets: {new: {metadata: {track: new}}}\nroutes: [{target: {subset: new}}]");
             case EVACUATED ->
                 eu.regions()
                         .evacuate(
@@ -149,6 +185,7 @@ class EveryReadTest extends TwoRegions {
                 .results()
                 .map(MatchResult::group)
                 .distinct()
+                .sorted()
                 .toList();
     }
 

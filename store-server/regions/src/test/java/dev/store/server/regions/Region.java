@@ -39,17 +39,32 @@ import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.SetLinkRequest;
 import dev.store.api.v1.SetPolicyRequest;
 import dev.store.api.v1.SetPolicyResponse;
+import dev.store.api.v1.TrafficExplainRequest;
+import dev.store.api.v1.TrafficExplainResponse;
+import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.UpdateCheckRequest;
 import dev.store.network.TcpProxy;
+import dev.store.server.mesh.xds.resource.ResourceKind;
+import dev.store.server.mesh.xds.v3.AggregatedDiscoveryServiceGrpc;
+import dev.store.server.mesh.xds.v3.ClusterLoadAssignment;
+import dev.store.server.mesh.xds.v3.DiscoveryRequest;
+import dev.store.server.mesh.xds.v3.DiscoveryResponse;
+import dev.store.server.mesh.xds.v3.Node;
 import dev.store.server.testing.ConfigMessages;
 import dev.store.server.testing.TestAccessControl;
 import dev.store.server.testing.TestCluster;
 import io.grpc.Channel;
+import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -127,11 +142,16 @@ final class Region implements AutoCloseable {
     }
 
     void detach(Region source, RegionSelection.Builder selection) {
+        detach(source, selection, /* split= */ false);
+    }
+
+    void detach(Region source, RegionSelection.Builder selection, boolean split) {
         regions()
                 .detach(RegionDetachRequest.newBuilder()
                         .setNamespace(namespace)
                         .setRegion(source.name)
                         .setSelection(selection)
+                        .setSplit(split)
                         .build());
     }
 
@@ -262,6 +282,66 @@ final class Region implements AutoCloseable {
 
     void publish(String entry, String content) {
         config().publish(publication(yaml(entry, content)).build());
+    }
+
+    void trafficPolicy(String service, String yaml) {
+        publish("store.traffic/" + service, yaml);
+    }
+
+    /** The addresses that an xDS client gets for a cluster, such as {@code pay#new}. */
+    List<String> endpoints(String cluster) {
+        return endpoints(cluster, 0);
+    }
+
+    List<String> endpoints(String cluster, int priority) {
+        CompletableFuture<DiscoveryResponse> first = new CompletableFuture<>();
+        StreamObserver<DiscoveryRequest> requests = AggregatedDiscoveryServiceGrpc.newStub(channel())
+                .streamAggregatedResources(new StreamObserver<>() {
+                    @Override
+                    public void onNext(DiscoveryResponse response) {
+                        first.complete(response);
+                    }
+
+                    @Override
+                    public void onError(Throwable failure) {
+                        first.completeExceptionally(failure);
+                    }
+
+                    @Override
+                    public void onCompleted() {}
+                });
+        try {
+            requests.onNext(DiscoveryRequest.newBuilder()
+                    .setNode(Node.newBuilder().setId("test").setUserAgentName("envoy"))
+                    .setTypeUrl(ResourceKind.ENDPOINTS.url())
+                    .addResourceNames(namespace + "/" + cluster)
+                    .build());
+            return first
+                    .get(20, TimeUnit.SECONDS)
+                    .getResources(0)
+                    .unpack(ClusterLoadAssignment.class)
+                    .getEndpointsList()
+                    .stream()
+                    .filter(locality -> locality.getPriority() == priority)
+                    .flatMap(locality -> locality.getLbEndpointsList().stream())
+                    .map(one ->
+                            one.getEndpoint().getAddress().getSocketAddress().getAddress())
+                    .sorted()
+                    .toList();
+        } catch (IOException | ExecutionException | InterruptedException | TimeoutException e) {
+            throw new AssertionError(e);
+        } finally {
+            requests.onError(new CancellationException());
+        }
+    }
+
+    TrafficExplainResponse explain(String service) {
+        return TrafficGrpc.newBlockingStub(channel())
+                .explain(TrafficExplainRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setService(service)
+                        .setPath("/")
+                        .build());
     }
 
     void delete(String entry) {

@@ -151,12 +151,12 @@ class RegionsGuideIT {
         expect("eu", "eu us eu");
     }
 
-    /** Calls fail until the TTL has passed. After a caller's first call to the other region, none of its calls may fail. */
+    /** Callers that only pick fail until the TTL has passed. After a caller's first call to the other region, none of its calls may fail. */
     private void loseTheLocalInstances(FaultProxy heartbeats, StoreClient observer) throws IOException {
         callers.forEach(RegionalCaller::clearHistory);
         heartbeats.refuse();
         local.forEach(RegionalInstance::stop);
-        expect("us", "(eu |failed )*failed us");
+        expect("us", "(eu |failed )*(us eu )*us");
 
         List<ServiceInstance> lost = observer.services()
                 .resolve(ServiceQuery.of(SERVICE).every())
@@ -177,7 +177,7 @@ class RegionsGuideIT {
         heartbeats.heal();
         awaitReturn(observer);
         // Until the return delay has passed, callers get the instances of both regions.
-        expect("eu", "(eu |failed )*failed( us eu)+");
+        expect("eu", "(eu |failed )*us eu( us eu)*");
     }
 
     private void awaitReturn(StoreClient observer) {
@@ -265,6 +265,13 @@ class RegionsGuideIT {
             assertRefused(eu, "store region remove us --dry-run", "store region detach us -n shop");
             run(eu, "store region detach us -n shop --yes");
             run(eu, "echo 'limit: 1' | store config publish shared/pay.yaml - -n shop");
+            assertRefused(
+                    us,
+                    "echo 'limit: 2' | store config publish shared/pay.yaml - -n shop",
+                    "its home moved to region eu");
+            assertRefused(eu, "store region status", "store region import eu -n shop --group shared --replace");
+            run(us, "store region detach eu -n shop --group shared --split --yes");
+            run(us, "echo 'limit: 2' | store config publish shared/pay.yaml - -n shop");
         }
     }
 

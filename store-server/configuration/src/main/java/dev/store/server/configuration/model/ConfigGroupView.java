@@ -72,7 +72,7 @@ public abstract class ConfigGroupView<V, N> implements RecordView {
     protected abstract boolean grows(EntryKey entry, RecordKind kind);
 
     /** Called when the changes of a revision are visible. */
-    protected abstract void onChanged(Set<EntryKey> entries);
+    protected abstract void onChanged(Set<EntryKey> entries, long revision);
 
     /** Called when a reload is visible, with the namespaces from before and after it. */
     protected abstract void onReloaded(Set<String> namespaces);
@@ -127,7 +127,7 @@ public abstract class ConfigGroupView<V, N> implements RecordView {
                 .forEachOrdered(
                         change -> collect(written, change.namespace(), change.kind(), change.key(), change.current()));
         updateAll(published, written);
-        onChanged(written.keySet());
+        onChanged(written.keySet(), revision);
     }
 
     /** The entry that a record belongs to; null if it is in another group. */

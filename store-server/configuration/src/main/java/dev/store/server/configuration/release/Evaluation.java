@@ -118,7 +118,7 @@ public final class Evaluation {
                     || edit instanceof Edit.Purge
                     || changes.has(Option.COPY)
                     || changes.has(Option.AGREED))) {
-                context.copies().requireWritable(edit.name());
+                context.copies().requireWritable(edit);
             }
             try {
                 effects.add(effect(edit, versions));

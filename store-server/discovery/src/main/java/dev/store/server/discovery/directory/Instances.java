@@ -1,9 +1,11 @@
 package dev.store.server.discovery.directory;
 
+import dev.store.api.traffic.TrafficShares;
 import dev.store.api.v1.Check;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.TrafficSubset;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -121,5 +123,10 @@ public final class Instances {
         }
         String stored = instance.getAdapterFieldsOrDefault(CONSUL_WARNING_WEIGHT, "");
         return WEIGHT.matcher(stored).matches() ? Math.min(CONSUL_WEIGHT_MAX, Integer.parseInt(stored)) : 1;
+    }
+
+    /** Whether an instance belongs to a subset of a traffic policy. */
+    public static boolean isIn(TrafficSubset subset, Instance instance) {
+        return TrafficShares.isIn(subset, instance.getVersion(), instance.getTagsList(), instance.getMetadataMap());
     }
 }

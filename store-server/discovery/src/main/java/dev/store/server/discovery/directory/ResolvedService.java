@@ -4,6 +4,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ServiceFailover;
 import dev.store.api.v1.ServicePolicy;
+import dev.store.api.v1.TrafficSubset;
 import dev.store.server.kernel.collections.LazyLists;
 import java.util.List;
 
@@ -22,6 +23,7 @@ import java.util.List;
  * @param serving the instances of any version that receive traffic: those that are neither draining nor unhealthy,
  *     unless the service is protected
  * @param failover where its callers are sent; the default instance while they stay with the local instances
+ * @param reserve the instances of its failover targets for calls that reach none of {@code serving}; empty unless the directory provides them
  */
 public record ResolvedService(
         String name,
@@ -31,7 +33,8 @@ public record ResolvedService(
         boolean isProtected,
         List<InstanceState> instances,
         List<InstanceState> serving,
-        ServiceFailover failover) {
+        ServiceFailover failover,
+        List<InstanceState> reserve) {
 
     /** A service that does not fail over. */
     public ResolvedService(
@@ -50,12 +53,20 @@ public record ResolvedService(
                 isProtected,
                 instances,
                 serving,
-                ServiceFailover.getDefaultInstance());
+                ServiceFailover.getDefaultInstance(),
+                List.of());
     }
 
-    /** The same state under another revision. */
-    public ResolvedService at(long later) {
-        return new ResolvedService(name, later, policy, protectPercent, isProtected, instances, serving, failover);
+    /** The same state under another revision, and with another reserve. */
+    public ResolvedService at(long later, List<InstanceState> otherReserve) {
+        return new ResolvedService(
+                name, later, policy, protectPercent, isProtected, instances, serving, failover, otherReserve);
+    }
+
+    /** The service as if only its reserve were serving. */
+    public ResolvedService onReserve() {
+        return new ResolvedService(
+                name, revision, policy, protectPercent, false, reserve, reserve, failover, List.of());
     }
 
     public boolean failsOver() {
@@ -72,6 +83,11 @@ public record ResolvedService(
                 ? serving
                 : LazyLists.filter(
                         serving, one -> one.getInstance().getVersion().equals(version));
+    }
+
+    /** The instances that get the calls to a subset of a traffic policy. */
+    public List<InstanceState> serving(TrafficSubset subset) {
+        return LazyLists.filter(serving, one -> Instances.isIn(subset, one.getInstance()));
     }
 
     /** The number of serving instances that are not critical. */

@@ -96,6 +96,11 @@ public interface ServiceDirectory {
         return this;
     }
 
+    /** The services as their callers get them, each with its {@link ResolvedService#reserve}. */
+    default ServiceDirectory withReserve() {
+        return this;
+    }
+
     /**
      * The services for a reader that monitors instances. They fail over as for callers, but an evacuation takes no working local
      * instances away.

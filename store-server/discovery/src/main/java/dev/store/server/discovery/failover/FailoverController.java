@@ -4,11 +4,13 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.ServiceFailover;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
+import dev.store.api.v1.SubsetFailover;
 import dev.store.raft.Caller;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
 import dev.store.raft.v1.ServiceRecord;
 import dev.store.server.discovery.request.InstanceKey;
+import dev.store.server.discovery.view.FailoverMoves;
 import dev.store.server.discovery.view.FailoverRoute;
 import dev.store.server.discovery.view.ServiceView;
 import dev.store.server.kernel.records.RecordCommand;
@@ -20,7 +22,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +42,9 @@ public final class FailoverController {
 
     private record Key(String namespace, String service) {}
 
+    /** The calls to one subset, or with an empty name those to the whole service. */
+    private record Calls(Key service, String subset) {}
+
     /** A choice that is better than the current one, and since when it has been. */
     private record Better(String target, long sinceNanos) {}
 
@@ -48,7 +52,7 @@ public final class FailoverController {
 
     private final Records records;
     private final Set<Key> writing = ConcurrentHashMap.newKeySet();
-    private Map<Key, Better> waiting = Map.of();
+    private Map<Calls, Better> waiting = Map.of();
     private long term;
 
     public FailoverController(ServiceView view, Records records) {
@@ -58,13 +62,13 @@ public final class FailoverController {
     }
 
     public void run(long leaderTerm, long nowNanos) {
-        Map<Key, Better> before = leaderTerm == term ? waiting : Map.of();
+        Map<Calls, Better> before = leaderTerm == term ? waiting : Map.of();
         term = leaderTerm;
         waiting = new HashMap<>();
         for (String namespace : view.namespaces()) {
             for (FailoverRoute route : view.routes(namespace)) {
                 Key key = new Key(namespace, route.local().getService());
-                ServiceFailover next = due(key, route, before.get(key), nowNanos);
+                ServiceFailover next = due(key, route, before, nowNanos);
                 if (!next.equals(route.local().getFailover())
                         && !writing.contains(key)
                         && writing.size() < MAX_WRITES_IN_FLIGHT) {
@@ -75,17 +79,30 @@ public final class FailoverController {
     }
 
     /** The choice that should be stored now. */
-    private ServiceFailover due(Key key, FailoverRoute route, @Nullable Better known, long nowNanos) {
-        if (route.best().equals(route.current())
-                || !route.current().equals(route.local().getFailover())) {
+    private ServiceFailover due(Key key, FailoverRoute route, Map<Calls, Better> before, long nowNanos) {
+        if (route.best().equals(route.current())) {
             return route.current();
         }
-        String best = route.best().getTarget();
-        Better better = known != null && known.target.equals(best) ? known : new Better(best, nowNanos);
-        waiting.put(key, better);
         long holdMs = route.local().getPolicy().getFailoverReturnMs();
-        return nowNanos - better.sinceNanos >= TimeUnit.MILLISECONDS.toNanos(holdMs == 0 ? DEFAULT_RETURN_MS : holdMs)
-                ? route.best()
+        long holdNanos = TimeUnit.MILLISECONDS.toNanos(holdMs == 0 ? DEFAULT_RETURN_MS : holdMs);
+        Map<String, SubsetFailover> best = FailoverMoves.of(route.best());
+        Map<String, SubsetFailover> next = FailoverMoves.of(route.current());
+        next.replaceAll((subset, current) -> {
+            SubsetFailover move = best.getOrDefault(subset, SubsetFailover.getDefaultInstance());
+            if (move.equals(current)) {
+                return current;
+            }
+            Calls calls = new Calls(key, subset);
+            Better known = before.get(calls);
+            Better better = known != null && known.target.equals(move.getTarget())
+                    ? known
+                    : new Better(move.getTarget(), nowNanos);
+            waiting.put(calls, better);
+            return nowNanos - better.sinceNanos >= holdNanos ? move : current;
+        });
+        // The view keeps its own choice until the record changes, so that choice is stored first.
+        return route.current().equals(route.local().getFailover())
+                ? FailoverMoves.toFailover(next.values())
                 : route.current();
     }
 
@@ -113,6 +130,9 @@ public final class FailoverController {
     /** The record of a service with a policy. It keeps a choice only if the policy still has that target. */
     public static ServiceRecord record(ServicePolicy policy, ServiceFailover choice) {
         ServiceRecord.Builder record = ServiceRecord.newBuilder().setPolicy(policy);
-        return (policy.getFailoverList().contains(choice.getTarget()) ? record.setFailover(choice) : record).build();
+        ServiceFailover kept = FailoverMoves.toFailover(FailoverMoves.of(choice).values().stream()
+                .filter(move -> policy.getFailoverList().contains(move.getTarget()))
+                .toList());
+        return (kept.getTarget().isEmpty() ? record : record.setFailover(kept)).build();
     }
 }

@@ -15,6 +15,9 @@ public final class RegionLimits {
     /** The configuration entries that one call adds to an import. */
     public static final int ENTRIES = 50_000;
 
+    /** The detached groups whose homes a cluster stores. */
+    public static final int HOMES = 10_000;
+
     /** The failover targets of a service. */
     public static final int FAILOVER_TARGETS = 16;
 

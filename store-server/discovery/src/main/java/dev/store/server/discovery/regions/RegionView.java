@@ -1,9 +1,11 @@
 package dev.store.server.discovery.regions;
 
+import com.google.common.collect.Collections2;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.v1.GroupHome;
 import dev.store.api.v1.Put;
 import dev.store.api.v1.RegionLink;
 import dev.store.raft.keyspace.KeyRange;
@@ -18,6 +20,7 @@ import dev.store.raft.v1.RegionSyncRecord;
 import dev.store.server.kernel.records.RecordChange;
 import dev.store.server.kernel.records.RecordView;
 import dev.store.server.kernel.records.ViewMemory;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -35,14 +38,18 @@ public final class RegionView implements RecordView {
 
     private record SyncId(String namespace, ByteString key) {}
 
+    private record GroupId(String namespace, String group) {}
+
     private static final class State {
         final NavigableMap<String, Stored<RegionLink>> links = new ConcurrentSkipListMap<>();
         final NavigableMap<ImportId, Stored<RegionImportRecord>> imports = new ConcurrentSkipListMap<>();
         final Map<SyncId, Stored<RegionSyncRecord>> syncs = new ConcurrentHashMap<>();
+        final Map<GroupId, Stored<GroupHome>> homes = new ConcurrentHashMap<>();
         volatile boolean evacuated;
     }
 
     private static final int IMPORT_BYTES = 2_000;
+    private static final Stored<GroupHome> NEVER_MOVED = new Stored<>(GroupHome.getDefaultInstance(), 0);
 
     private final String own;
     private final ViewMemory memory = ViewMemory.part("imports from other regions", 100);
@@ -109,6 +116,20 @@ public final class RegionView implements RecordView {
                         .findFirst();
     }
 
+    public static ByteString homeKey(String group) {
+        return RecordKey.of(RecordKind.REGION_HOME, group);
+    }
+
+    /** The home of a group that has been detached; the default instance for any other group. */
+    public Stored<GroupHome> moved(String namespace, String group) {
+        return current.homes.getOrDefault(new GroupId(namespace, group), NEVER_MOVED);
+    }
+
+    /** A live view of the homes of all groups that have been detached. */
+    public Collection<GroupHome> moved() {
+        return Collections2.transform(current.homes.values(), Stored::value);
+    }
+
     /** Fails unless this cluster can say which instances a service has in another region. */
     public void requireCopy(String namespace, String region, String service) {
         ImportId id = new ImportId(namespace, region);
@@ -150,7 +171,12 @@ public final class RegionView implements RecordView {
 
     @Override
     public Set<RecordKind> kinds() {
-        return Set.of(RecordKind.REGION_LINK, RecordKind.REGION_IMPORT, RecordKind.REGION_SYNC, RecordKind.EVACUATION);
+        return Set.of(
+                RecordKind.REGION_LINK,
+                RecordKind.REGION_IMPORT,
+                RecordKind.REGION_SYNC,
+                RecordKind.REGION_HOME,
+                RecordKind.EVACUATION);
     }
 
     @Override
@@ -187,18 +213,18 @@ public final class RegionView implements RecordView {
     }
 
     private static void take(State state, String namespace, RecordKind kind, ByteString key, @Nullable KeyRecord row) {
-        String region =
+        String name =
                 kind == RecordKind.EVACUATION ? "" : RecordKey.parts(key, 1).get(0);
         switch (kind) {
             case REGION_LINK ->
                 put(
                         state.links,
-                        region,
+                        name,
                         row,
                         value -> RegionLinkRecord.parseFrom(value).getLink());
-            case REGION_IMPORT ->
-                put(state.imports, new ImportId(namespace, region), row, RegionImportRecord::parseFrom);
+            case REGION_IMPORT -> put(state.imports, new ImportId(namespace, name), row, RegionImportRecord::parseFrom);
             case REGION_SYNC -> put(state.syncs, new SyncId(namespace, key), row, RegionSyncRecord::parseFrom);
+            case REGION_HOME -> put(state.homes, new GroupId(namespace, name), row, GroupHome::parseFrom);
             default -> state.evacuated = row != null;
         }
     }

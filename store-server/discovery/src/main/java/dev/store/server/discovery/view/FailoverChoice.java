@@ -1,18 +1,12 @@
 package dev.store.server.discovery.view;
 
-import dev.store.api.v1.ServiceFailover;
-import dev.store.api.v1.ServiceSummary;
 import dev.store.server.discovery.regions.RegionNames;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses where the callers of one service go. It depends only on replicated state, so all members move them in the revision that calls
- * for it. The empty name stands for the local instances.
+ * Chooses among the targets for the calls to one service or subset. The empty name stands for the local instances.
  *
  * @param healthy the number of healthy local instances, counted up to the policy's minimum
  * @param enough whether they reach that minimum, and the service is not protected
@@ -31,68 +25,6 @@ record FailoverChoice(int healthy, boolean enough, boolean serving, boolean evac
 
     record Target(String name, Trust trust) {}
 
-    /**
-     * Decides where the callers go. They leave the last choice at once if it no longer works. Otherwise they stay with it until the leader
-     * stores a better one.
-     *
-     * @param before the previous result, whose choice the leader may not have stored yet
-     * @param stored finds a local service or a copy by its stored name
-     */
-    static FailoverRoute route(
-            ServiceSnapshot service,
-            @Nullable FailoverRoute before,
-            Function<String, @Nullable ServiceSnapshot> stored,
-            Predicate<String> isTrusted,
-            boolean evacuated) {
-        ServiceSummary local = service.summary();
-        ServiceFailover last = before != null && before.local().getFailover().equals(local.getFailover())
-                ? before.current()
-                : local.getFailover();
-        FailoverChoice choice = of(service, last.getTarget(), stored, isTrusted, evacuated);
-        ServiceFailover best = ServiceFailover.newBuilder()
-                .setTarget(choice.best(last.getTarget()))
-                .setEvacuation(choice.evacuated)
-                .build();
-        return new FailoverRoute(
-                local,
-                choice.isUsable(last.getTarget()) && last.getEvacuation() == choice.evacuated ? last : best,
-                best);
-    }
-
-    private static FailoverChoice of(
-            ServiceSnapshot service,
-            String current,
-            Function<String, @Nullable ServiceSnapshot> stored,
-            Predicate<String> isTrusted,
-            boolean evacuated) {
-        String version = service.policy().getDefaultVersion();
-        Predicate<LiveInstance> called =
-                live -> version.isEmpty() || live.instance().getVersion().equals(version);
-        int needed = Math.max(1, service.policy().getFailoverMinHealthy());
-        int healthy = (int) service.instances().stream()
-                .filter(live -> !live.critical() && !live.draining() && called.test(live))
-                .limit(needed)
-                .count();
-        // The callers of a protected service also get its failed instances, so a healthy target is better.
-        boolean enough = healthy >= needed && !service.isProtected();
-        List<Target> targets = new ArrayList<>();
-        if (!enough || evacuated || !current.isEmpty()) {
-            for (String target : service.policy().getFailoverList()) {
-                ServiceSnapshot state = stored.apply(FailoverSnapshot.storedName(service.name(), target));
-                if (FailoverSnapshot.usable(service.name(), target, state).anyMatch(called)) {
-                    targets.add(new Target(
-                            target,
-                            RegionNames.standby(target) != null || isTrusted.test(target)
-                                    ? Trust.GOOD
-                                    : Trust.DOUBTFUL));
-                }
-            }
-        }
-        boolean serving = healthy > 0 || (service.isProtected() && service.hasServing());
-        FailoverChoice choice = new FailoverChoice(healthy, enough, serving, false, targets);
-        return evacuated ? choice.evacuating(current) : choice;
-    }
-
     /** The same choice in an evacuated region. A standby runs here too, so without another region nothing changes. */
     FailoverChoice evacuating(String current) {
         List<Target> regions = targets.stream()
@@ -106,10 +38,9 @@ record FailoverChoice(int healthy, boolean enough, boolean serving, boolean evac
         if (enough && !evacuated) {
             return "";
         }
-        Optional<Target> good =
-                targets.stream().filter(target -> target.trust == Trust.GOOD).findFirst();
+        Optional<String> good = firstGood();
         if (good.isPresent()) {
-            return good.get().name;
+            return good.get();
         }
         // The target's Store may be down while its instances work, and the protected local ones are known to have
         // failed.
@@ -120,8 +51,15 @@ record FailoverChoice(int healthy, boolean enough, boolean serving, boolean evac
         return serving || targets.isEmpty() ? "" : targets.get(0).name;
     }
 
+    Optional<String> firstGood() {
+        return targets.stream()
+                .filter(target -> target.trust == Trust.GOOD)
+                .map(Target::name)
+                .findFirst();
+    }
+
     /** Whether callers can stay with a target until a better one has lasted. */
-    private boolean isUsable(String current) {
+    boolean isUsable(String current) {
         return has(current, trust -> trust == Trust.GOOD);
     }
 

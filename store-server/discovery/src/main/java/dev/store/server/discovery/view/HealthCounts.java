@@ -2,6 +2,7 @@ package dev.store.server.discovery.view;
 
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.ServiceSummary;
+import java.util.List;
 
 /** The numbers of a service's instances by health, which each change adjusts. Used only by the view thread. */
 final class HealthCounts {
@@ -40,5 +41,11 @@ final class HealthCounts {
                 .setWarning(warning)
                 .setCritical(critical)
                 .setDraining(draining);
+    }
+
+    static ServiceSummary.Builder of(List<LiveInstance> instances) {
+        HealthCounts counts = new HealthCounts();
+        instances.forEach(live -> counts.add(live, 1));
+        return counts.summary();
     }
 }

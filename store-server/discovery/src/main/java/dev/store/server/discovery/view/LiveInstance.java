@@ -387,4 +387,10 @@ public final class LiveInstance {
                 .build();
         return new LiveInstance(InstanceKey.of(instance), "", shown, 0, InstanceDetails.NONE, cache);
     }
+
+    /** The instance as one that gets calls only if no other can be reached. */
+    LiveInstance asReserve() {
+        return new LiveInstance(
+                key, "", peek().state().toBuilder().setReserve(true).build(), 0, InstanceDetails.NONE, cache);
+    }
 }

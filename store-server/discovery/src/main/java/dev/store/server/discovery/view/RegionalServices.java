@@ -1,5 +1,6 @@
 package dev.store.server.discovery.view;
 
+import com.google.common.collect.Collections2;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.SetMultimap;
@@ -34,16 +35,12 @@ final class RegionalServices {
             Collections.unmodifiableNavigableMap(new TreeMap<>(BY_SPELLING));
 
     private final Map<String, NavigableMap<String, ServiceSnapshot>> copies = new ConcurrentHashMap<>();
-    private final Map<String, FailoverSnapshot> failingOver = new ConcurrentHashMap<>();
 
     /**
      * What the callers of each service with failover targets get. While that is the local snapshot, it is here too. Otherwise a reader
      * could see the local snapshot of a revision that has already moved the callers.
      */
-    private final Map<String, ServiceSnapshot> forCallers = new ConcurrentSkipListMap<>();
-
-    /** Where the callers of each service with failover targets go. */
-    private final Map<String, FailoverRoute> routes = new ConcurrentHashMap<>();
+    private final Map<String, FailoverSnapshot> forCallers = new ConcurrentSkipListMap<>();
 
     /** For each stored name of a target, the services whose policy has it. */
     private final SetMultimap<String, String> users = HashMultimap.create();
@@ -85,24 +82,23 @@ final class RegionalServices {
     }
 
     Set<String> failingOver() {
-        return Maps.filterValues(failingOver, one -> one.snapshot().summary().hasFailover())
-                .keySet();
+        return Maps.filterValues(forCallers, one -> one.route().failsOver()).keySet();
     }
 
     Collection<FailoverRoute> routes() {
-        return routes.values();
+        return Collections2.transform(forCallers.values(), FailoverSnapshot::route);
     }
 
     /** Null unless the service has failover targets. */
     @Nullable
-    ServiceSnapshot forCallers(String service) {
+    FailoverSnapshot forCallers(String service) {
         return forCallers.get(service);
     }
 
     Stream<ServiceSnapshot> snapshots() {
         return Stream.concat(
                 copies.values().stream().flatMap(services -> services.values().stream()),
-                failingOver.values().stream().map(FailoverSnapshot::snapshot));
+                forCallers.values().stream().flatMap(one -> Stream.of(one.callers(), one.withReserve())));
     }
 
     /** The services that can fail over to a local service or to a copy. */
@@ -125,41 +121,27 @@ final class RegionalServices {
             long revision,
             Consumer<ServiceSnapshot> replaced) {
         ServiceSnapshot local = stored.apply(service);
-        FailoverRoute route = local == null || local.policy().getFailoverCount() == 0
+        FailoverSnapshot before = forCallers.get(service);
+        FailoverSnapshot after = local == null || local.policy().getFailoverCount() == 0
                 ? null
-                : choose.apply(local, routes.get(service));
-        setRoute(service, route);
-        FailoverSnapshot before = failingOver.get(service);
-        if (local != null && route != null && before != null && before.isFor(local, route.current(), stored)) {
-            return false;
+                : FailoverSnapshot.of(
+                        local, choose.apply(local, before == null ? null : before.route()), stored, before, revision);
+        forCallers.compute(service, (_, _) -> after);
+        if (!targets(before).equals(targets(after))) {
+            targets(before).forEach(target -> users.remove(TargetInstances.storedName(service, target), service));
+            targets(after).forEach(target -> users.put(TargetInstances.storedName(service, target), service));
         }
-        // Callers that return without a change of the local service need a newer revision than it has.
-        FailoverSnapshot after = local != null
-                        && route != null
-                        && (!route.current().getTarget().isEmpty()
-                                || local.summary().hasFailover()
-                                || (before != null && local.lastChange() < revision))
-                ? new FailoverSnapshot(local, route.current(), stored, before, revision)
-                : null;
-        failingOver.compute(service, (_, _) -> after);
-        ServiceSnapshot shown = after != null ? after.snapshot() : route == null ? null : local;
-        ServiceSnapshot old = shown == null ? forCallers.remove(service) : forCallers.put(service, shown);
-        if (before != null) {
-            before.snapshot().evict();
-            replaced.accept(before.snapshot());
+        if (before == null) {
+            return after != null;
         }
-        return old != shown;
+        if (before.callers() != before.local() && (after == null || after.callers() != before.callers())) {
+            before.callers().evict();
+            replaced.accept(before.callers());
+        }
+        return after == null || after.withReserve() != before.withReserve();
     }
 
-    private void setRoute(String service, @Nullable FailoverRoute route) {
-        FailoverRoute before = route == null ? routes.remove(service) : routes.put(service, route);
-        if (!targets(before).equals(targets(route))) {
-            targets(before).forEach(target -> users.remove(FailoverSnapshot.storedName(service, target), service));
-            targets(route).forEach(target -> users.put(FailoverSnapshot.storedName(service, target), service));
-        }
-    }
-
-    private static List<String> targets(@Nullable FailoverRoute route) {
-        return route == null ? List.of() : route.local().getPolicy().getFailoverList();
+    private static List<String> targets(@Nullable FailoverSnapshot service) {
+        return service == null ? List.of() : service.local().policy().getFailoverList();
     }
 }

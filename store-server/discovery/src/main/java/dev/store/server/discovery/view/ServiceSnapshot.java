@@ -123,7 +123,8 @@ public final class ServiceSnapshot {
                             ? all
                             : Lists.transform(
                                     instances.stream().filter(this::isServing).toList(), LiveInstance::state),
-                    summary.getFailover());
+                    summary.getFailover(),
+                    List.of());
             if (cache.tryAcquire(knownBytes())) {
                 known = made;
             }

@@ -8,6 +8,7 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.server.discovery.directory.Instances;
+import dev.store.server.discovery.directory.RoutedSubset;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.discovery.regions.ImportId;
 import dev.store.server.discovery.regions.RegionNames;
@@ -31,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,6 +69,7 @@ public final class ServiceView implements RecordView {
     private volatile OverrideTable overrides = new OverrideTable();
     private OverrideTable loadingOverrides = overrides;
     private RegionStates regions = new RegionStates();
+    private BiFunction<String, String, List<RoutedSubset>> subsets = (_, _) -> List.of();
     private Map<String, Map<String, ServiceRecords>> records = new HashMap<>();
     private Map<String, Map<String, ServiceRecords>> loading = new HashMap<>();
     private volatile Map<String, PublishedServices> published = new ConcurrentHashMap<>();
@@ -80,6 +83,29 @@ public final class ServiceView implements RecordView {
         listeners.add(listener);
     }
 
+    /**
+     * Sets the source of each service's subsets, by namespace and name, before the view loads. It is a view that the feed
+     * {@linkplain RecordView#feedsOthers updates first}.
+     */
+    public void routeBy(BiFunction<String, String, List<RoutedSubset>> source) {
+        subsets = source;
+    }
+
+    /** Moves the callers of services whose subsets have changed in a revision. Only the feed thread calls it. */
+    public void subsetsChanged(String namespace, Set<String> services, long revision) {
+        PublishedServices visible = published.get(namespace);
+        Set<String> affected = new HashSet<>();
+        for (String name : services) {
+            if (visible != null && refreshFailover(namespace, visible, name, revision)) {
+                affected.add(name);
+                visible.revision = revision;
+            }
+        }
+        if (!affected.isEmpty()) {
+            listeners.forEach(listener -> listener.changed(namespace, affected));
+        }
+    }
+
     /** The current snapshot of a service; null if it is unknown. */
     public @Nullable ServiceSnapshot service(String namespace, String service) {
         PublishedServices services = published.get(namespace);
@@ -88,12 +114,21 @@ public final class ServiceView implements RecordView {
 
     /** Like {@link #service}, but with the instances of the target while the service fails over. */
     public @Nullable ServiceSnapshot forCallers(String namespace, String service) {
+        FailoverSnapshot routed = routed(namespace, service);
+        return routed == null ? service(namespace, service) : routed.callers();
+    }
+
+    /** Like {@link #forCallers}, but also with the instances that callers would get after a failover. */
+    public @Nullable ServiceSnapshot withReserve(String namespace, String service) {
+        FailoverSnapshot routed = routed(namespace, service);
+        return routed == null ? service(namespace, service) : routed.withReserve();
+    }
+
+    /** Null unless the service has failover targets. */
+    @Nullable
+    FailoverSnapshot routed(String namespace, String service) {
         PublishedServices visible = published.get(namespace);
-        if (visible == null) {
-            return null;
-        }
-        ServiceSnapshot failingOver = visible.regional.forCallers(service);
-        return failingOver == null ? visible.get(service) : failingOver;
+        return visible == null ? null : visible.regional.forCallers(service);
     }
 
     /** Like {@link #service}, but the name can also be that of a {@linkplain RegionNames#copy copy}. */
@@ -417,15 +452,12 @@ public final class ServiceView implements RecordView {
 
     /** Returns whether the callers of a service get another snapshot. */
     private boolean refreshFailover(String namespace, PublishedServices visible, String name, long revision) {
+        FailoverRouter router = new FailoverRouter(
+                visible::stored, region -> regions.isTrusted(new ImportId(namespace, region)), regions.isEvacuated());
         return visible.regional.refresh(
                 name,
                 visible::stored,
-                (local, before) -> FailoverChoice.route(
-                        local,
-                        before,
-                        visible::stored,
-                        region -> regions.isTrusted(new ImportId(namespace, region)),
-                        regions.isEvacuated()),
+                (local, before) -> router.route(local, subsets.apply(namespace, name), before),
                 revision,
                 replaced -> history.add(namespace, replaced.version(), 0));
     }

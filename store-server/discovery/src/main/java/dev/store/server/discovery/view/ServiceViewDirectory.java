@@ -22,6 +22,7 @@ public record ServiceViewDirectory(ServiceView view, Purpose purpose) implements
     public enum Purpose {
         LOCAL,
         CALLS,
+        CALLS_WITH_RESERVE,
         INVENTORY
     }
 
@@ -33,6 +34,11 @@ public record ServiceViewDirectory(ServiceView view, Purpose purpose) implements
     @Override
     public ServiceDirectory forCallers() {
         return new ServiceViewDirectory(view, Purpose.CALLS);
+    }
+
+    @Override
+    public ServiceDirectory withReserve() {
+        return new ServiceViewDirectory(view, Purpose.CALLS_WITH_RESERVE);
     }
 
     @Override
@@ -57,18 +63,22 @@ public record ServiceViewDirectory(ServiceView view, Purpose purpose) implements
 
     @Override
     public @Nullable ResolvedService service(String namespace, String name) {
+        FailoverSnapshot routed = purpose == Purpose.CALLS_WITH_RESERVE ? view.routed(namespace, name) : null;
+        if (routed != null) {
+            return routed.known();
+        }
         ServiceSnapshot service =
                 purpose == Purpose.LOCAL ? view.service(namespace, name) : view.forCallers(namespace, name);
         if (service == null || name.equals(Instances.NODES)) {
             return null;
         }
-        ServiceSnapshot local =
-                purpose == Purpose.INVENTORY && service.summary().getFailover().getEvacuation()
-                        ? view.service(namespace, name)
-                        : null;
+        ServiceSnapshot local = purpose == Purpose.INVENTORY
+                        && FailoverMoves.evacuates(service.summary().getFailover())
+                ? view.service(namespace, name)
+                : null;
         // The revision of the callers' snapshot never falls when the read switches between the two.
         return local != null && local.hasServing() && !local.isProtected()
-                ? local.known().at(service.lastChange())
+                ? local.known().at(service.lastChange(), List.of())
                 : service.known();
     }
 

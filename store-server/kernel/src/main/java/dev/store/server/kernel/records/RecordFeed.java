@@ -14,6 +14,7 @@ import dev.store.raft.watch.WatchSource;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -83,8 +84,10 @@ public final class RecordFeed implements AppliedListener, AutoCloseable {
      * @param onFailure called if a view throws; the view may then hold wrong data, so the process must exit
      */
     public RecordFeed(List<RecordView> views, Consumer<Throwable> onFailure) {
-        this.views = List.copyOf(views);
-        for (RecordView view : views) {
+        this.views = views.stream()
+                .sorted(Comparator.comparing(view -> !view.feedsOthers()))
+                .toList();
+        for (RecordView view : this.views) {
             view.kinds()
                     .forEach(kind -> viewsByKind
                             .computeIfAbsent(kind, same -> new ArrayList<>())

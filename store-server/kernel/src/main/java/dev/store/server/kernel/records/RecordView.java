@@ -17,6 +17,11 @@ public interface RecordView {
     /** The record kinds that the view receives. */
     Set<RecordKind> kinds();
 
+    /** Whether other views read this one while they change. The feed then updates it before them. */
+    default boolean feedsOthers() {
+        return false;
+    }
+
     /**
      * Starts a load, at startup or after a snapshot from another member has replaced the state. All existing records
      * follow, and then {@link #loaded}. Until then the view may keep serving its previous contents.

@@ -67,7 +67,7 @@ final class DeletionPlanner {
             planner -> planner.records(
                     2, RecordKind.CONFIG, RecordKind.CONFIG_DELETED, RecordKind.CONFIG_GRAY, RecordKind.CONFIG_VERSION),
             planner -> planner.records(2, RecordKind.CONFIG_SCHEMA, RecordKind.CONFIG_POLICY),
-            planner -> planner.records(0, RecordKind.ORIGIN, RecordKind.APPROVAL_RULE));
+            planner -> planner.records(0, RecordKind.ORIGIN, RecordKind.REGION_HOME, RecordKind.APPROVAL_RULE));
 
     /** The kinds whose numbers must not be used again. */
     private static final Set<RecordKind> NUMBERED =

@@ -112,7 +112,7 @@ public final class GatewayView extends ConfigGroupView<GatewayVersion, Navigable
     }
 
     @Override
-    protected void onChanged(Set<EntryKey> entries) {
+    protected void onChanged(Set<EntryKey> entries, long revision) {
         onReloaded(entries.stream().map(EntryKey::namespace).collect(Collectors.toSet()));
     }
 

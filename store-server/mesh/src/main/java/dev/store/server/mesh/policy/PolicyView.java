@@ -1,5 +1,6 @@
 package dev.store.server.mesh.policy;
 
+import com.google.common.collect.Sets;
 import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.TrafficVersion;
@@ -7,6 +8,7 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.ConfigVersionRecord;
 import dev.store.server.configuration.model.CanaryVersion;
 import dev.store.server.configuration.model.ConfigGroupView;
+import dev.store.server.discovery.directory.RoutedSubset;
 import dev.store.server.kernel.records.ViewMemory;
 import java.util.Collections;
 import java.util.HashSet;
@@ -37,12 +39,37 @@ public final class PolicyView extends ConfigGroupView<TrafficVersion, PolicyView
         }
     }
 
+    /** Learns on the feed thread that the subsets of some services have changed. */
+    public interface SubsetListener {
+        void subsetsChanged(String namespace, Set<String> services, long revision);
+    }
+
     private final PolicyParser parser;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
-    public PolicyView(PolicyParser parser) {
+    private final SubsetListener subsetListener;
+
+    /** Only the feed thread uses it. */
+    private SubsetIndex subsets = new SubsetIndex();
+
+    public PolicyView(PolicyParser parser, SubsetListener subsetListener) {
         super(PolicyParser.GROUP, ViewMemory.part("traffic policies", 32), Policies::new);
         this.parser = parser;
+        this.subsetListener = subsetListener;
+    }
+
+    /** The subsets of a service in all policies that route to it. Only the feed thread calls it. */
+    public List<RoutedSubset> subsetsOf(String namespace, String service) {
+        return subsets.of(namespace, service, this);
+    }
+
+    private Set<String> index(String namespace, String service) {
+        return subsets.update(namespace, service, List.of(stable(namespace, service), canary(namespace, service)));
+    }
+
+    @Override
+    public boolean feedsOthers() {
+        return true;
     }
 
     @Override
@@ -113,11 +140,18 @@ public final class PolicyView extends ConfigGroupView<TrafficVersion, PolicyView
 
     @Override
     protected void onReloaded(Set<String> namespaces) {
+        subsets = new SubsetIndex();
+        byNamespace()
+                .forEach((namespace, policies) -> Sets.union(policies.newest.keySet(), policies.canaries.keySet())
+                        .forEach(service -> index(namespace, service)));
         listeners.forEach(Listener::replaced);
     }
 
     @Override
-    protected void onChanged(Set<EntryKey> entries) {
+    protected void onChanged(Set<EntryKey> entries, long revision) {
+        // Callers get the instances of a subset before the route that leads to it.
+        entries.forEach(entry ->
+                subsetListener.subsetsChanged(entry.namespace(), index(entry.namespace(), entry.name()), revision));
         withDependents(entries)
                 .forEach(entry -> listeners.forEach(listener -> listener.changed(entry.namespace(), entry.name())));
     }

@@ -46,6 +46,7 @@ final class ClientPolicies {
         TrafficPolicy.Builder reduced = TrafficPolicy.newBuilder()
                 .setService(policy.getService())
                 .setBalancing(policy.getBalancing())
+                .setSlowStartMs(policy.getSlowStartMs())
                 .addAllFailoverZones(policy.getFailoverZonesList());
         new RouteMatching(policy).route(PLAIN_CALL).ifPresent(route -> {
             List<TrafficTarget> targets = route.getTargetsList().stream()
@@ -80,7 +81,6 @@ final class ClientPolicies {
                 Map.entry("fault", anyRules(resolved, TrafficRules::hasFault)),
                 Map.entry("idleTimeout", anyRules(resolved, rules -> rules.getIdleTimeoutMs() > 0)),
                 Map.entry("connectionIdleTimeout", policy.getConnectionIdleTimeoutMs() > 0),
-                Map.entry("slowStart", policy.getSlowStartMs() > 0),
                 Map.entry("breaker.maxConnections", breaker.getMaxConnections() > 0),
                 Map.entry("breaker.maxPending", breaker.getMaxPending() > 0),
                 Map.entry(

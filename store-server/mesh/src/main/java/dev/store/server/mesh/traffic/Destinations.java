@@ -111,6 +111,9 @@ final class Destinations {
                     + (target.getPort().isEmpty() ? "" : " with a port named " + target.getPort()) + " gets calls"
                     + (weight > 0 ? FAIL : ""));
         }
+        if (service.failsOver()) {
+            notes.add(name + " fails over: " + service.failover().getReason());
+        }
         if (service.isProtected()) {
             notes.add("too many instances of " + name
                     + " are unhealthy: all of them get calls until enough have recovered");
@@ -183,15 +186,7 @@ final class Destinations {
         Optional<TrafficSubset> wanted = TrafficShares.subset(
                 resolved.followed().getOrDefault(FlatRoute.subsetDefiner(subset), policy),
                 FlatRoute.subsetName(subset));
-        return wanted.isEmpty()
-                ? service.servingDefaultVersion()
-                : LazyLists.filter(
-                        service.serving(),
-                        one -> TrafficShares.isIn(
-                                wanted.get(),
-                                one.getInstance().getVersion(),
-                                one.getInstance().getTagsList(),
-                                one.getInstance().getMetadataMap()));
+        return wanted.map(service::serving).orElseGet(service::servingDefaultVersion);
     }
 
     private List<InstanceState> near(ResolvedService service, List<InstanceState> serving) {

@@ -27,7 +27,7 @@ public final class XdsAdapter extends Adapter {
     public void install(Assembly node) {
         GatewayModule gateways = node.get(GatewayModule.class);
         node.add(new XdsModule(
-                node.get(DiscoveryModule.class).known().forCallers(),
+                node.get(DiscoveryModule.class).known().withReserve(),
                 node.get(TrafficModule.class).policies(),
                 gateways.gateways(),
                 gateways.certificates(),

@@ -25,8 +25,8 @@ class PolicyMemoryTest {
     private static final int POLICIES = 1_500;
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final PolicyView view =
-            new PolicyView(new PolicyParser((group, name, type, content) -> JSON.readTree(content.toByteArray())));
+    private final PolicyView view = new PolicyView(
+            new PolicyParser((group, name, type, content) -> JSON.readTree(content.toByteArray())), (_, _, _) -> {});
 
     private static KeyRecord row(ByteString value) {
         return new KeyRecord(value, 1, 1, 1, 0, 1, 1, "", 0);

@@ -40,6 +40,7 @@ class PolicySubscribersTest {
     private static final String POLICY = """
             timeout: 1s
             slowStart: 1m
+            idleTimeout: 1m
             failoverZones: [z2]
             subsets: {stable: {version: 1}, canary: {version: 2}}
             routes:
@@ -157,8 +158,8 @@ class PolicySubscribersTest {
         TrafficExplainResponse plain = traffic()
                 .explain(request.setPolicy("routes: [{target: {port: admin}}]").build());
 
-        assertThat(rich.getIgnoredWithDefaultRouteList()).containsExactly("matches", "timeout", "slowStart");
-        assertThat(rich.getIgnoredWithRoutesList()).containsExactly("slowStart");
+        assertThat(rich.getIgnoredWithDefaultRouteList()).containsExactly("matches", "timeout", "idleTimeout");
+        assertThat(rich.getIgnoredWithRoutesList()).containsExactly("idleTimeout");
         assertThat(plain.getIgnoredWithDefaultRouteList()).isEmpty();
     }
 }

@@ -2,6 +2,8 @@ package dev.store.server.regions.configuration;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
+import dev.store.api.format.ConfigTypes;
+import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.CopyDifferences;
 import dev.store.api.v1.KnownCopy;
@@ -17,10 +19,12 @@ import dev.store.server.discovery.regions.ImportId;
 import dev.store.server.discovery.regions.RegionLimits;
 import dev.store.server.discovery.regions.RegionView;
 import dev.store.server.kernel.module.ServerContext;
+import dev.store.server.kernel.subscription.Checksums;
 import dev.store.server.regions.copy.CopiedData;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The configuration part of imports and exports. */
@@ -45,6 +49,7 @@ public record CopiedConfiguration(ConfigContext context, ServerContext server, R
                 .setChecksum(entry.getChecksum())
                 .setSizeBytes(entry.getSizeBytes())
                 .setSecret(entry.getSecret()));
+        entries.forEach(entry -> response.addEntryAttributes(attributes(entry)));
         response.addAllSchemas(states.knownSchemas());
     }
 
@@ -65,7 +70,8 @@ public record CopiedConfiguration(ConfigContext context, ServerContext server, R
         Map<EntryName, ConfigEntry> local = states.entries();
         long keys = 0;
         long bytes = 0;
-        for (ConfigEntry entry : source.getEntriesList()) {
+        for (int i = 0; i < source.getEntriesCount(); i++) {
+            ConfigEntry entry = source.getEntries(i);
             EntryName name = EntryName.of(id.namespace(), entry.getKey());
             if (entry.getSecret() && !selection.getSecretGroupsList().contains(name.group())) {
                 if (local.getOrDefault(name, ConfigEntry.getDefaultInstance()).getSecret()) {
@@ -79,7 +85,10 @@ public record CopiedConfiguration(ConfigContext context, ServerContext server, R
             ConfigEntry present = local.remove(name);
             if (present == null) {
                 differences.setCreations(differences.getCreations() + 1);
-            } else if (entry.getSecret() || !entry.getChecksum().equals(present.getChecksum())) {
+            } else if (entry.getSecret()
+                    || !entry.getChecksum().equals(present.getChecksum())
+                    // A source of release 0.4.0 sends no attributes.
+                    || (i < source.getEntryAttributesCount() && source.getEntryAttributes(i) != attributes(present))) {
                 replaced(differences, id.namespace() + ": " + name);
             } else {
                 continue;
@@ -89,6 +98,15 @@ public record CopiedConfiguration(ConfigContext context, ServerContext server, R
         }
         local.keySet().forEach(name -> deleted(differences, id.namespace() + ": " + name));
         return new Growth(keys, bytes);
+    }
+
+    /** A checksum of what a copy replaces besides the content. */
+    private static long attributes(ConfigEntry entry) {
+        return Checksums.of(ConfigTypes.copy(entry, ConfigDraft.newBuilder())
+                .putAllLabels(new TreeMap<>(entry.getLabelsMap()))
+                .setDescription(entry.getDescription())
+                .build()
+                .toByteString());
     }
 
     /** Schemas have no history, so the operator must see which ones are lost. */

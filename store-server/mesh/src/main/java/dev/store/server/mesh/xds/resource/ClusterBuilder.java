@@ -53,6 +53,9 @@ public final class ClusterBuilder {
 
     private static final int BUDGET_PERCENT = 20;
 
+    /** Envoy has one budget for all retries. Those of refused connections add no load, and all calls may need one. */
+    private static final int UNSENT_RETRIES = 256;
+
     private static final int FAILURES = 5;
     private static final int ERROR_PERCENT = 50;
     private static final int ERROR_CALLS = 20;
@@ -193,6 +196,12 @@ public final class ClusterBuilder {
             } else {
                 limits.setRetryBudget(CircuitBreakers.Thresholds.RetryBudget.newBuilder()
                         .setBudgetPercent(Percent.newBuilder().setValue(budget == 0 ? BUDGET_PERCENT : budget)));
+                TrafficPolicy policy = serviceState.policy();
+                if (!policy.getRules().hasRetry()
+                        && policy.getRoutesList().stream()
+                                .noneMatch(route -> route.getRules().hasRetry())) {
+                    limits.getRetryBudgetBuilder().setMinRetryConcurrency(UInt32Value.of(UNSENT_RETRIES));
+                }
             }
         }
         return CircuitBreakers.newBuilder().addThresholds(limits).build();

@@ -7,9 +7,7 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
-import dev.store.api.v1.TrafficSubset;
 import dev.store.server.discovery.directory.ResolvedService;
-import dev.store.server.kernel.collections.LazyLists;
 import dev.store.server.mesh.policy.PortProtocols;
 import dev.store.server.mesh.xds.v3.Address;
 import dev.store.server.mesh.xds.v3.ClusterLoadAssignment;
@@ -19,6 +17,7 @@ import dev.store.server.mesh.xds.v3.Locality;
 import dev.store.server.mesh.xds.v3.LocalityLbEndpoints;
 import dev.store.server.mesh.xds.v3.SocketAddress;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +38,12 @@ final class EndpointBuilder {
 
     /** Larger weights are scaled down. Their sum must fit 32 bits, and a hash ring grows with the ratio between them. */
     private static final int MAX_WEIGHT = 10_000;
+
+    /** After all zones. */
+    private static final int RESERVE_PRIORITY = Integer.MAX_VALUE;
+
+    /** By default, Envoy sends a share of the calls to the next priority as soon as it has ejected 30 % of the first. */
+    private static final int NO_SPILL_PERCENT = 10_000;
 
     /**
      * A locality at one priority. The weight is that of each of its endpoints if gRPC must apply weights; otherwise 0.
@@ -77,8 +83,16 @@ final class EndpointBuilder {
         if (service == null || (verified && !nodeInfo.isProxy())) {
             return all.build();
         }
-        List<InstanceState> selected = selected(name, service, definer);
-        int[] priorities = ZonePriorities.priorities(selected, nodeInfo, serviceState);
+        List<InstanceState> called = selected(name, service, definer);
+        List<InstanceState> reserve = called.isEmpty() ? List.of() : selected(name, service.onReserve(), definer);
+        List<InstanceState> selected = reserve.isEmpty()
+                ? called
+                : Stream.concat(called.stream(), reserve.stream()).toList();
+        int[] priorities = Arrays.copyOf(ZonePriorities.priorities(called, nodeInfo, serviceState), selected.size());
+        Arrays.fill(priorities, called.size(), priorities.length, RESERVE_PRIORITY);
+        if (!reserve.isEmpty() && nodeInfo.isProxy()) {
+            all.getPolicyBuilder().setOverprovisioningFactor(UInt32Value.of(NO_SPILL_PERCENT));
+        }
         // Envoy's round robin uses weights, but that of all other clients does not.
         boolean roundRobin = serviceState.balancing() == Balancing.BALANCING_ROUND_ROBIN;
         // A process that restarted under another id is registered twice until its old instance expires.
@@ -107,6 +121,12 @@ final class EndpointBuilder {
                         .add(endpoint.build());
             }
         }
+        return withLocalities(all, localities);
+    }
+
+    /** Closes the gaps in the priorities. */
+    private static ClusterLoadAssignment withLocalities(
+            ClusterLoadAssignment.Builder all, Map<LocalityKey, List<LbEndpoint>> localities) {
         int last = -1;
         int next = -1;
         for (Map.Entry<LocalityKey, List<LbEndpoint>> localityKey : localities.entrySet()) {
@@ -141,17 +161,9 @@ final class EndpointBuilder {
         if (name.subset().isEmpty()) {
             return service.servingDefaultVersion();
         }
-        TrafficSubset subset =
-                TrafficShares.subset(definer.policy(), name.subset()).orElse(null);
-        return subset == null
-                ? List.of()
-                : LazyLists.filter(
-                        service.serving(),
-                        state -> TrafficShares.isIn(
-                                subset,
-                                state.getInstance().getVersion(),
-                                state.getInstance().getTagsList(),
-                                state.getInstance().getMetadataMap()));
+        return TrafficShares.subset(definer.policy(), name.subset())
+                .map(service::serving)
+                .orElse(List.of());
     }
 
     private static LbEndpoint.Builder endpoint(String address, Port port, int weight) {

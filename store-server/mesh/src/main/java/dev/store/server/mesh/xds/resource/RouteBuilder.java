@@ -165,6 +165,7 @@ public final class RouteBuilder {
         Route usual = route(route, match, false).build();
         if (nodeInfo.isProxy()
                 && usual.getRoute().hasRetryPolicy()
+                && route.action().getRules().hasRetry()
                 && route.action().getRules().getRetry().getOnCount() == 0) {
             Route.Builder careful = usual.toBuilder().setMatch(RouteMatchBuilder.onlyNonIdempotent(match));
             careful.getRouteBuilder()
@@ -227,6 +228,8 @@ public final class RouteBuilder {
         }
         if (rules.getRetry().getAttempts() > 1) {
             action.setRetryPolicy(RouteRuleBuilder.retry(rules.getRetry(), nodeInfo));
+        } else if (nodeInfo.isProxy() && !rules.hasRetry()) {
+            action.setRetryPolicy(RouteRuleBuilder.UNSENT);
         }
         if (!route.hashHeader().isEmpty()) {
             action.addHashPolicyBuilder()

@@ -43,6 +43,20 @@ final class RouteRuleBuilder {
     /** Envoy rejects all routes if one token bucket has a shorter fill interval. */
     private static final long SHORTEST_FILL_MS = 50;
 
+    /**
+     * The retries of a route without a rule: only of requests that no instance has read. The first one stays in its priority, so that one
+     * dead instance sends no call to a failover target.
+     */
+    static final RetryPolicy UNSENT = elsewhere(
+                    RetryPolicy.newBuilder()
+                            .setRetryOn("connect-failure,refused-stream,reset-before-request")
+                            .setNumRetries(UInt32Value.of(7))
+                            .setRetryBackOff(RetryPolicy.RetryBackOff.newBuilder()
+                                    .setBaseInterval(Durations.fromMillis(2))
+                                    .setMaxInterval(Durations.fromMillis(20))),
+                    2)
+            .build();
+
     private RouteRuleBuilder() {}
 
     static RetryPolicy retry(TrafficRetry retry, NodeInfo nodeInfo) {
@@ -77,20 +91,25 @@ final class RouteRuleBuilder {
                         .setMaxInterval(Durations.fromMillis(Math.max(first, longest))));
         if (nodeInfo.isProxy()) {
             // Zones are priorities. Without this, every attempt would stay in the caller's zone.
-            result.getRetryPriorityBuilder()
-                    .setName("envoy.retry_priorities.previous_priorities")
-                    .setTypedConfig(Any.pack(PreviousPrioritiesConfig.newBuilder()
-                            .setUpdateFrequency(1)
-                            .build()));
-            result.setHostSelectionRetryMaxAttempts(HOST_SELECTION_ATTEMPTS)
-                    .addRetryHostPredicate(RetryPolicy.RetryHostPredicate.newBuilder()
-                            .setName("envoy.retry_host_predicates.previous_hosts")
-                            .setTypedConfig(Any.pack(PreviousHostsPredicate.getDefaultInstance())));
+            elsewhere(result, 1);
         }
         if (retry.getPerTryTimeoutMs() > 0) {
             result.setPerTryTimeout(Durations.fromMillis(retry.getPerTryTimeoutMs()));
         }
         return result.build();
+    }
+
+    /** Sends each retry to another instance, and to the next priority after some attempts in one. */
+    private static RetryPolicy.Builder elsewhere(RetryPolicy.Builder retry, int attemptsPerPriority) {
+        retry.getRetryPriorityBuilder()
+                .setName("envoy.retry_priorities.previous_priorities")
+                .setTypedConfig(Any.pack(PreviousPrioritiesConfig.newBuilder()
+                        .setUpdateFrequency(attemptsPerPriority)
+                        .build()));
+        return retry.setHostSelectionRetryMaxAttempts(HOST_SELECTION_ATTEMPTS)
+                .addRetryHostPredicate(RetryPolicy.RetryHostPredicate.newBuilder()
+                        .setName("envoy.retry_host_predicates.previous_hosts")
+                        .setTypedConfig(Any.pack(PreviousHostsPredicate.getDefaultInstance())));
     }
 
     /** A default retry policy for requests that must not be repeated once an instance may have read them. */
