@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
             CheckCommand.class,
             MatrixCommand.class,
             CampaignCommand.class,
+            RegionsCommand.class,
             ModelsCommand.class,
             SeededBugsCommand.class
         },

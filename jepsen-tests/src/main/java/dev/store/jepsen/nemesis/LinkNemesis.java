@@ -8,6 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 
@@ -48,6 +51,31 @@ public final class LinkNemesis {
         Duration delay = Duration.ofMillis(50 + random.nextInt(350));
         String what = "chunks delayed by at least " + delay.toMillis() + " ms";
         inject("delay-link", proxy -> proxy.slow(delay, delay), FaultProxy::delayedChunks, what, meanwhile);
+    }
+
+    /** Limits the link to 64 KiB/s. */
+    public void throttle(Runnable meanwhile) {
+        inject(
+                "throttle-link",
+                proxy -> proxy.limitBandwidth(64 << 10),
+                FaultProxy::delayedChunks,
+                "chunks throttled",
+                meanwhile);
+    }
+
+    /** Resets the link's connections every 0.2 to 1.5 s. */
+    public void flap(Runnable meanwhile) {
+        try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
+            long periodMs = 200 + random.nextInt(1_300);
+            var _ = timer.scheduleWithFixedDelay(
+                    () -> proxies.forEach(FaultProxy::reset), periodMs, periodMs, TimeUnit.MILLISECONDS);
+            inject(
+                    "flap-link",
+                    FaultProxy::reset,
+                    FaultProxy::resets,
+                    "connections reset, every " + periodMs + " ms",
+                    meanwhile);
+        }
     }
 
     private void inject(
