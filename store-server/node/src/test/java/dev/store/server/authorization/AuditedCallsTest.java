@@ -63,7 +63,9 @@ class AuditedCallsTest {
             "store.v1.Imports/Check",
             "store.v1.Maintenance/Diagnose",
             "store.v1.Maintenance/Hash",
-            "store.v1.Regions/Status",
+            // It has a line only when it moves a home, which MovedHomesTest covers.
+"store.v1.Regions/Exchange",
+"store.v1.Regions/Status",
             "store.v1.Xds/Dump",
             "store.v1.Xds/ListClients",
             "etcdserverpb.Auth/RoleGet",

@@ -1,4 +1,5 @@
 package dev.store.server.regions;
+import dev.store.api.v1.RegionsGrpc;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.FormerHome;
@@ -21,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** Changes the records that say which region is the home of a detached group. Below their feature level, it changes nothing. */
 record HomeRecords(RegionContext context) {
-    private static final Caller JOB = Caller.job("homes");
+    static final Caller JOB = Caller.job("homes");
 
     /** Whether a group that is not imported can be detached from a region, to take it back or to split it. */
     boolean canDetach(ImportId id, String group, boolean split) {
@@ -68,11 +69,11 @@ record HomeRecords(RegionContext context) {
     }
 
     /** Merges what another region knows. A write that meets a concurrent change is left to the next exchange. */
-    CompletableFuture<Void> merge(List<GroupHome> heard) {
-        return heard.isEmpty() ? CompletableFuture.allOf() : enable().thenCompose(_ -> write(heard));
+    CompletableFuture<Void> merge(Caller from, List<GroupHome> heard) {
+        return heard.isEmpty() ? CompletableFuture.allOf() : enable().thenCompose(_ -> write(from, heard));
     }
 
-    private CompletableFuture<Void> write(List<GroupHome> heard) {
+    private CompletableFuture<Void> write(Caller from, List<GroupHome> heard) {
         List<CompletableFuture<?>> writes = new ArrayList<>();
         for (GroupHome other : heard) {
             RegionView.Stored<GroupHome> before = context.regions().moved(other.getNamespace(), other.getGroup());
@@ -86,16 +87,26 @@ record HomeRecords(RegionContext context) {
                         after, own(), source.isPresent() ? State.STATE_COPYING : State.STATE_READ_ONLY);
             }
             if (isEnabled() && (before.revision() > 0 || (concerned && fits)) && !after.equals(before.value())) {
-                ByteString key = RegionView.homeKey(other.getGroup());
-                writes.add(context.server()
-                        .records()
-                        .commitAndAwaitViews(RecordCommand.by(JOB.in(other.getNamespace()))
-                                .whenModifiedAt(key, before.revision())
-                                .put(key, after)
-                                .build()));
+                writes.add(write(from, before, after));
             }
         }
         return CompletableFuture.allOf(writes.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<?> write(Caller from, RegionView.Stored<GroupHome> before, GroupHome after) {
+        ByteString key = RegionView.homeKey(after.getGroup());
+        RecordCommand command = RecordCommand.by(JOB.in(after.getNamespace())).whenModifiedAt(key, before.revision()).put(key, after);
+        return context.server().records().commitAndAwaitViews(command.build()).thenAccept(result -> {
+            if (result.getTxn().getSucceeded() && !after.getHome().equals(before.value().getHome())) {
+                context.server()
+                        .authorizer()
+                        .recordAdminAction(
+                                from.in(after.getNamespace()),
+                                RegionsGrpc.getExchangeMethod().getFullMethodName(),
+                                after,
+                                result.getRevision());
+            }
+        });
     }
 
     /** Fails unless the homes from another region are fit to be stored. */

@@ -84,6 +84,6 @@ final class LinkExchange {
         if (!response.getHistory().equals(link.getHistory())) {
             throw RegionContext.otherHistory(link.getRegion());
         }
-        return new HomeRecords(context).merge(HomeRecords.validated(response.getHomesList()));
+        return new HomeRecords(context).merge(HomeRecords.JOB, HomeRecords.validated(response.getHomesList()));
     }
 }

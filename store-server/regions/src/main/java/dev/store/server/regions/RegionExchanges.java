@@ -64,7 +64,7 @@ record RegionExchanges(RegionContext context, CopyingRegions copying) {
                     requirePeer(request);
                     share(report);
                     return new HomeRecords(context)
-                            .merge(heard.stream()
+                            .merge(caller, heard.stream()
                                     .filter(home -> mayKnow(permissions, region, stored(home), home))
                                     .toList());
                 })

@@ -27,6 +27,7 @@ import io.grpc.Channel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.assertj.core.api.Assertions;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -201,7 +202,8 @@ class MovedHomesTest extends TwoRegions {
 
     @Test
     void neitherAReaderNorARestoredCopyOfARegionCanMakeAGroupReadOnly(@TempDir Path directory) throws IOException {
-        try (Region home = new Region(directory, "ap", 1, Map.of())) {
+        Path audit = directory.resolve("audit.log");
+ try (Region home = new Region(directory, "ap", 1, Map.of("audit.file", audit.toString()))) {
             Grant read = Grant.newBuilder()
                     .addActions(AccessAction.ACCESS_ACTION_READ)
                     .setKind(AccessKind.ACCESS_KIND_CONFIGURATION)
@@ -224,6 +226,8 @@ class MovedHomesTest extends TwoRegions {
                 return !problems(home).isEmpty();
             });
             awaitReadOnly(home, eu);
+            await("the audit line", () -> Assertions.linesOf(audit).stream()
+                    .anyMatch(line -> line.contains("\"act\"") && line.contains("token:link-eu") && line.contains("Regions/Exchange")));
         }
     }
 

@@ -110,7 +110,7 @@ class PolicySubscribersTest {
 
         TrafficVersion version = reduced.of(2).take().getTraffic().getPolicies(0);
         assertThat(version.getPolicy()).isEqualTo(TextFormat.parse("""
-                service: 'shop' failover_zones: 'z2' subsets {name: 'stable' version: '1'}
+                service: 'shop' failover_zones: 'z2' slow_start_ms: 60000 subsets {name: 'stable' version: '1'}
                 routes {targets {subset: 'stable' weight: 100}}
                 """, TrafficPolicy.class));
         assertThat(whole.of(2).take().getTraffic().getPolicies(0).getPolicy().getRoutesCount())
