@@ -1,56 +1,42 @@
 package dev.store.bench;
 
-import dev.store.bench.propagation.PropagationBenchmark;
-import dev.store.bench.propagation.PropagationDelay;
-import dev.store.bench.stats.MarkdownTable;
-import dev.store.harness.CliCluster;
-import java.util.ArrayList;
+import dev.store.bench.interfaces.InterfacesBenchmark;
+import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
-/** {@code bench interfaces}: measures how soon a registration through one protocol is visible through the others. */
+/** {@code bench interfaces}: times each route of the HTTP adapters beside the server that it replaces. */
 @Command(
         name = "interfaces",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Registers and deregisters an instance at one node through each protocol, and polls another node"
-                + " through all protocols until the change is visible.")
+        description = "Times each route of Consul's, Eureka's and Spring Cloud Config's API on three Store nodes and on the real server,"
+                + " in turn. A ratio is Store's rate divided by the peer's. The growth is that of Store's time at ten times the data,"
+                + " divided by that of the response. Run `tests/install-peers consul eureka-server config-server` first.")
 final class InterfacesCommand implements Callable<Integer> {
-    @Option(
-            names = "--times",
-            description = "Number of times that an instance is registered and deregistered for each pair of protocols.")
-    private int times = 50;
+    @Parameters(paramLabel = "API", description = "consul, eureka or spring.")
+    private List<String> apis = List.copyOf(InterfacesBenchmark.apis());
+
+    @Option(names = "--only", paramLabel = "REGEX", description = "Run only the requests whose name contains a match.")
+    private Pattern only = Pattern.compile("");
+
+    @Option(names = "--millis", description = "Length of each measurement interval.")
+    private int millis = 700;
+
+    @Option(names = "--passes", description = "Number of passes over all requests at each size. The last one counts.")
+    private int passes = 2;
 
     @Override
     public Integer call() {
-        try (CliCluster cluster = CliCluster.start(Checkout.find(), false);
-                PropagationBenchmark interfaces = new PropagationBenchmark(
-                        cluster.endpoints().get(0), cluster.endpoints().get(1))) {
-            // The first pass is the warm-up.
-            interfaces.measure(times);
-            System.out.print(MarkdownTable.of(rows(interfaces.measure(times))));
+        if (!InterfacesBenchmark.apis().containsAll(apis) || passes < 1) {
+            throw new IllegalArgumentException("expected: APIs among " + InterfacesBenchmark.apis() + ", and at least one pass");
         }
+        InterfacesBenchmark benchmark = new InterfacesBenchmark(Checkout.find(), only, Duration.ofMillis(millis), passes);
+        apis.forEach(api -> System.out.println(benchmark.measure(api)));
         return 0;
-    }
-
-    private static List<List<String>> rows(Map<String, Map<String, PropagationDelay>> delays) {
-        List<List<String>> rows = new ArrayList<>();
-        delays.forEach((writer, seen) -> {
-            if (rows.isEmpty()) {
-                List<String> head = new ArrayList<>(List.of("registered through; p50, max ms"));
-                head.addAll(seen.keySet());
-                rows.add(head);
-            }
-            List<String> row = new ArrayList<>(List.of(writer));
-            seen.values()
-                    .forEach(delay ->
-                            row.add(String.format(Locale.ROOT, "%.0f, %.0f", delay.median(), delay.longest())));
-            rows.add(row);
-        });
-        return rows;
     }
 }

@@ -1,4 +1,5 @@
 package dev.store.bench.load;
+import java.util.Map;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
@@ -28,13 +29,16 @@ import org.jspecify.annotations.Nullable;
 
 /** A pool of HTTP/1.1 connections, each with at most one request in flight. */
 public final class HttpClients implements AutoCloseable {
-    private static final int MAX_RESPONSE_BYTES = 4 << 20;
+    private static final int MAX_RESPONSE_BYTES = 256 << 20;
+
+    /** Decoding a long list would cost the generator more than it costs the server to send it. */
+    private static final int MAX_DECODED_BYTES = 64 << 10;
 
     private final MultiThreadIoEventLoopGroup eventLoops;
     private final List<Connection> connections = new ArrayList<>();
 
-    /** A response. {@code index} is its {@code X-Consul-Index} header, or 0 if it has none. */
-    public record Response(int status, long index, String body) {}
+    /** A response. {@code index} is its {@code X-Consul-Index} header, or 0 if it has none. The body is only the start of a long one. */
+    public record Response(int status, long index, String body, int bytes) {}
 
     /** Opens {@code count} connections, assigned to the {@code host:port} endpoints round-robin. */
     public HttpClients(List<String> endpoints, int count, int threads) {
@@ -66,6 +70,11 @@ public final class HttpClients implements AutoCloseable {
 
     /** Sends a request. The client must not have another one in flight. */
     public CompletableFuture<Response> send(int client, String method, String path, String body) {
+        return send(client, method, path, body, Map.of());
+    }
+
+    /** Like the other overload, with more headers. */
+    public CompletableFuture<Response> send(int client, String method, String path, String body, Map<String, String> headers) {
         Connection connection = connections.get(client);
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         FullHttpRequest request = new DefaultFullHttpRequest(
@@ -73,7 +82,8 @@ public final class HttpClients implements AutoCloseable {
         request.headers()
                 .set(HttpHeaderNames.HOST, connection.endpoint)
                 .set(HttpHeaderNames.CONTENT_LENGTH, bytes.length);
-        CompletableFuture<Response> response = connection.responses.expect();
+        headers.forEach(request.headers()::set);
+ CompletableFuture<Response> response = connection.responses.expect();
         connection.channel.writeAndFlush(request).addListener(sent -> {
             if (!sent.isSuccess()) {
                 response.completeExceptionally(sent.cause());
@@ -119,7 +129,8 @@ public final class HttpClients implements AutoCloseable {
                 reply.complete(new Response(
                         response.status().code(),
                         Long.parseLong(response.headers().get("X-Consul-Index", "0")),
-                        response.content().toString(StandardCharsets.UTF_8)));
+                        response.content().toString(0, Math.min(MAX_DECODED_BYTES, response.content().readableBytes()), StandardCharsets.UTF_8),
+                        response.content().readableBytes()));
             }
         }
 

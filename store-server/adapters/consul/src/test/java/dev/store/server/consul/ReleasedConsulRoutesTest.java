@@ -17,6 +17,5 @@ class ReleasedConsulRoutesTest {
                 .routes()
                 .forEach((path, route) -> route.methods().forEach(method -> served.add(method + " /v1/" + path)));
 
-        assertThat(ReleasedLists.missing("routes-consul.txt", served)).isEmpty();
-    }
+        assertThat(ReleasedLists.missing("routes-consul.txt", served)).isEmpty(); }
 }
