@@ -27,7 +27,8 @@ import picocli.CommandLine.Command;
             AgeCommand.class,
             ConsulCommand.class,
             MigrateCommand.class,
-            InterfacesCommand.class, VisibilityCommand.class,
+            InterfacesCommand.class,
+            VisibilityCommand.class,
             RotationCommand.class,
             ApplyCommand.class,
             RegionsCommand.class

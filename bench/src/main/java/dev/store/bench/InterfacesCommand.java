@@ -14,9 +14,10 @@ import picocli.CommandLine.Parameters;
         name = "interfaces",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
-        description = "Times each route of Consul's, Eureka's and Spring Cloud Config's API on three Store nodes and on the real server,"
-                + " in turn. A ratio is Store's rate divided by the peer's. The growth is that of Store's time at ten times the data,"
-                + " divided by that of the response. Run `tests/install-peers consul eureka-server config-server` first.")
+        description =
+                "Times each route of Consul's, Eureka's and Spring Cloud Config's API on three Store nodes and on the real server,"
+                        + " in turn. A ratio is Store's rate divided by the peer's. The growth is that of Store's time at ten times the data,"
+                        + " divided by that of the response. Run `tests/install-peers consul eureka-server config-server` first.")
 final class InterfacesCommand implements Callable<Integer> {
     @Parameters(paramLabel = "API", description = "consul, eureka or spring.")
     private List<String> apis = List.copyOf(InterfacesBenchmark.apis());
@@ -33,9 +34,11 @@ final class InterfacesCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (!InterfacesBenchmark.apis().containsAll(apis) || passes < 1) {
-            throw new IllegalArgumentException("expected: APIs among " + InterfacesBenchmark.apis() + ", and at least one pass");
+            throw new IllegalArgumentException(
+                    "expected: APIs among " + InterfacesBenchmark.apis() + ", and at least one pass");
         }
-        InterfacesBenchmark benchmark = new InterfacesBenchmark(Checkout.find(), only, Duration.ofMillis(millis), passes);
+        InterfacesBenchmark benchmark =
+                new InterfacesBenchmark(Checkout.find(), only, Duration.ofMillis(millis), passes);
         apis.forEach(api -> System.out.println(benchmark.measure(api)));
         return 0;
     }

@@ -1,12 +1,12 @@
 package dev.store.bench.interfaces;
-import java.util.TreeMap;
-import java.nio.file.Path;
-import java.util.Map;
-import dev.store.harness.PeerProcess;
-import java.util.List;
-import java.util.ArrayList;
 
+import dev.store.harness.PeerProcess;
 import dev.store.harness.Ports;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Another system's HTTP API, and its real server. */
 sealed interface Api permits ConsulApi, EurekaApi, SpringApi {
@@ -27,12 +27,14 @@ sealed interface Api permits ConsulApi, EurekaApi, SpringApi {
     void seed(Target store, Target peer, DataSet before, DataSet data);
 
     /** Starts a server of {@code tests/compat/peers}, with the JVM's default compilers and collector. */
-    static Target startJava(String name, String mainClass, String prefix, String readyPath, Path directory, String... options) {
+    static Target startJava(
+            String name, String mainClass, String prefix, String readyPath, Path directory, String... options) {
         int port = Ports.free();
         List<String> command = new ArrayList<>(PeerProcess.java(name, mainClass, List.of(options)));
         command.removeIf(word -> word.startsWith("-X"));
         command.add(1, "-Xmx2g");
-        command.addAll(List.of("--server.address=127.0.0.1", "--server.port=" + port, "--server.tomcat.max-keep-alive-requests=-1"));
+        command.addAll(List.of(
+                "--server.address=127.0.0.1", "--server.port=" + port, "--server.tomcat.max-keep-alive-requests=-1"));
         PeerProcess process = PeerProcess.start(command, Map.of(), directory.resolve(name + ".log"));
         Target target = new Target(List.of("127.0.0.1:" + port), prefix, List.of(process.pid()), process::close);
         var _ = process.awaitReady(() -> {

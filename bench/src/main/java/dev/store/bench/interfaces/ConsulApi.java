@@ -1,10 +1,11 @@
 package dev.store.bench.interfaces;
-import java.util.Map;
-import java.nio.file.Path;
+
 import dev.store.bench.cluster.ConsulCluster;
-import java.util.List;
-import java.util.ArrayList;
 import dev.store.harness.PeerProcess;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 
 /** Consul's API, beside three Consul servers. */
 final class ConsulApi implements Api {
@@ -50,8 +51,7 @@ final class ConsulApi implements Api {
         return new Script.Step("PUT", "catalog/register", """
                 {"Node": "%s", "Address": "%s",
                  "Service": {"Service": "%s", "ID": "%s", "Port": %d, "Tags": ["v%d", "team-%d"], "Meta": {"build": "%s"}},
-                 "Check": {"CheckID": "check-%4$s", "Name": "up", "ServiceID": "%4$s", "Status": "%s"}}"""
-                .formatted(
+                 "Check": {"CheckID": "check-%4$s", "Name": "up", "ServiceID": "%4$s", "Status": "%s"}}""".formatted(
                         DataSet.node(number),
                         DataSet.address(number),
                         service,

@@ -1,10 +1,10 @@
 package dev.store.bench.interfaces;
+
 import java.util.HexFormat;
 import java.util.Random;
-import java.util.regex.Pattern;
-
-import java.util.random.RandomGenerator;
 import java.util.function.BinaryOperator;
+import java.util.random.RandomGenerator;
+import java.util.regex.Pattern;
 
 /**
  * The seeded data of one size. At scale 1, there are 100 services of 20 instances and one of 100, on 200 nodes, 1,000 keys of varied length in

@@ -1,21 +1,21 @@
 package dev.store.bench.interfaces;
-import dev.store.bench.stats.ProcessStats;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.LongAdder;
-import java.util.function.IntFunction;
-import java.util.regex.Pattern;
-import java.util.Map;
-import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.stream.Stream;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.IntStream;
-import java.util.concurrent.CompletableFuture;
 
 import dev.store.bench.load.HttpClients;
-import java.util.function.BinaryOperator;
+import dev.store.bench.stats.ProcessStats;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BinaryOperator;
+import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Sends requests to one target in a closed loop. Any response other than 2xx ends the benchmark. */
 final class Driver implements AutoCloseable {
@@ -54,7 +54,8 @@ final class Driver implements AutoCloseable {
 
     /** Repeats a script for about this time. */
     Result time(Script script, DataSet data, Duration time) {
-        List<SplittableRandom> randoms = IntStream.range(0, CLIENTS).mapToObj(SplittableRandom::new).toList();
+        List<SplittableRandom> randoms =
+                IntStream.range(0, CLIENTS).mapToObj(SplittableRandom::new).toList();
         LongAdder runs = new LongAdder();
         LongAdder bytes = new LongAdder();
         ProcessStats before = ProcessStats.of(target.pids());
@@ -67,7 +68,9 @@ final class Driver implements AutoCloseable {
             CompletableFuture<String> lastId = CompletableFuture.completedFuture("");
             for (Script.Step step : script.steps()) {
                 lastId = lastId.thenCompose(id -> send(
-                                client, new Script.Step(step.method(), fill.apply(step.path(), id), fill.apply(step.body(), id)))
+                                client,
+                                new Script.Step(
+                                        step.method(), fill.apply(step.path(), id), fill.apply(step.body(), id)))
                         .thenApply(response -> {
                             bytes.add(response.bytes());
                             Matcher received = ID.matcher(response.body());
@@ -85,14 +88,16 @@ final class Driver implements AutoCloseable {
 
     /** Gives each client work until the function returns null for it. */
     private static void loop(IntFunction<@Nullable CompletableFuture<?>> work) {
-        List<CompletableFuture<Boolean>> ends = Stream.generate(CompletableFuture<Boolean>::new).limit(CLIENTS).toList();
+        List<CompletableFuture<Boolean>> ends =
+                Stream.generate(CompletableFuture<Boolean>::new).limit(CLIENTS).toList();
         for (int client = 0; client < CLIENTS; client++) {
             next(work, client, ends.get(client));
         }
         ends.forEach(CompletableFuture::join);
     }
 
-    private static void next(IntFunction<@Nullable CompletableFuture<?>> work, int client, CompletableFuture<Boolean> end) {
+    private static void next(
+            IntFunction<@Nullable CompletableFuture<?>> work, int client, CompletableFuture<Boolean> end) {
         CompletableFuture<?> step = work.apply(client);
         if (step == null) {
             end.complete(true);
@@ -111,8 +116,8 @@ final class Driver implements AutoCloseable {
         return http.send(client, step.method(), target.prefix() + step.path(), step.body(), headers)
                 .thenApply(response -> {
                     if (response.status() / 100 != 2) {
-                        throw new IllegalStateException(step.method() + " " + step.path() + " at " + target.endpoints() + ": "
-                                + response.status() + " " + response.body());
+                        throw new IllegalStateException(step.method() + " " + step.path() + " at " + target.endpoints()
+                                + ": " + response.status() + " " + response.body());
                     }
                     return response;
                 });

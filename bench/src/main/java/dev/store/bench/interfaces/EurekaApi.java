@@ -1,8 +1,9 @@
 package dev.store.bench.interfaces;
-import java.util.Map;
+
 import java.nio.file.Path;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 
 /** Eureka's API, beside one Eureka server, which replicates and stores nothing. */
 final class EurekaApi implements Api {
@@ -20,7 +21,12 @@ final class EurekaApi implements Api {
     @Override
     public Target startPeer(Path directory) {
         return Api.startJava(
-                "eureka-server", "peer.EurekaServer", prefix(), "apps", directory, "--eureka.server.response-cache-auto-expiration-in-seconds=180");
+                "eureka-server",
+                "peer.EurekaServer",
+                prefix(),
+                "apps",
+                directory,
+                "--eureka.server.response-cache-auto-expiration-in-seconds=180");
     }
 
     @Override
@@ -44,7 +50,12 @@ final class EurekaApi implements Api {
                 {"instance": {"instanceId": "%s", "app": "%s", "vipAddress": "%2$s", "secureVipAddress": "%2$s", "hostName": "%s",
                  "ipAddr": "%s", "status": "UP", "port": {"$": %d, "@enabled": "true"}, "leaseInfo": {"durationInSecs": 3600},
                  "metadata": {"build": "%s"},
-                 "dataCenterInfo": {"@class": "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo", "name": "MyOwn"}}}"""
-                .formatted(id, application, DataSet.node(number), DataSet.address(number), 8_000 + number % 2_000, DataSet.value(number).substring(0, 8)));
+                 "dataCenterInfo": {"@class": "com.netflix.appinfo.InstanceInfo$DefaultDataCenterInfo", "name": "MyOwn"}}}""".formatted(
+                        id,
+                        application,
+                        DataSet.node(number),
+                        DataSet.address(number),
+                        8_000 + number % 2_000,
+                        DataSet.value(number).substring(0, 8)));
     }
 }

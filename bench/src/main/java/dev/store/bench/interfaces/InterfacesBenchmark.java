@@ -1,20 +1,21 @@
 package dev.store.bench.interfaces;
-import java.nio.file.Path;
-import java.util.Set;
-import java.util.Locale;
+
 import dev.store.bench.cluster.LocalCluster;
-import java.util.regex.Pattern;
-import java.util.Map;
-import java.util.Collections;
-import java.time.Duration;
-import java.util.HashMap;
-import dev.store.bench.stats.MarkdownTable;
-import java.util.Objects;
 import dev.store.bench.compare.BlockOrder;
-import java.util.List;
+import dev.store.bench.stats.MarkdownTable;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
-import java.util.stream.IntStream;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** Times the scripts of one API on Store and on its real server, in turn, at a usual size and at ten times that. */
 public final class InterfacesBenchmark {
@@ -37,7 +38,9 @@ public final class InterfacesBenchmark {
 
         /** By how much more Store's time grows than its response. */
         double growth() {
-            return usual.store.perSecond() / large.store.perSecond() / Math.max(1, large.store.bytes() / Math.max(1, usual.store.bytes()));
+            return usual.store.perSecond()
+                    / large.store.perSecond()
+                    / Math.max(1, large.store.bytes() / Math.max(1, usual.store.bytes()));
         }
     }
 
@@ -61,7 +64,9 @@ public final class InterfacesBenchmark {
     /** Returns a table with the worst ratio first. */
     public String measure(String name) {
         Api api = Objects.requireNonNull(Api.all().get(name));
-        List<Script> scripts = Script.of(name).stream().filter(script -> only.matcher(script.name()).find()).toList();
+        List<Script> scripts = Script.of(name).stream()
+                .filter(script -> only.matcher(script.name()).find())
+                .toList();
         List<List<Pair>> results = new ArrayList<>();
         try (LocalCluster cluster = LocalCluster.start(home, NODES, "");
                 Target peer = api.startPeer(cluster.directory())) {
@@ -77,10 +82,16 @@ public final class InterfacesBenchmark {
             }
             cluster.checkAlive();
         }
-        return table(name, IntStream.range(0, scripts.size())
-                .mapToObj(i -> new Row(scripts.get(i).name(), results.getFirst().get(i), results.get(passes - 1).get(i), results.getLast().get(i)))
-                .sorted(Comparator.comparingDouble(Row::worst))
-                .toList());
+        return table(
+                name,
+                IntStream.range(0, scripts.size())
+                        .mapToObj(i -> new Row(
+                                scripts.get(i).name(),
+                                results.getFirst().get(i),
+                                results.get(passes - 1).get(i),
+                                results.getLast().get(i)))
+                        .sorted(Comparator.comparingDouble(Row::worst))
+                        .toList());
     }
 
     private List<Pair> pass(Api api, List<Target> targets, List<Script> scripts, DataSet data) {
@@ -92,14 +103,24 @@ public final class InterfacesBenchmark {
                     results.put(target, driver.time(script, data, time));
                 }
             }
-            pairs.add(new Pair(Objects.requireNonNull(results.get(targets.getFirst())), Objects.requireNonNull(results.get(targets.getLast()))));
+            pairs.add(new Pair(
+                    Objects.requireNonNull(results.get(targets.getFirst())),
+                    Objects.requireNonNull(results.get(targets.getLast()))));
         }
         return pairs;
     }
 
     private static String table(String name, List<Row> rows) {
         List<List<String>> cells = new ArrayList<>();
-        cells.add(List.of(name, "cold", "usual", "10 times", "Store / peer per second, usual", "10 times", "Store's CPU µs, usual", "growth"));
+        cells.add(List.of(
+                name,
+                "cold",
+                "usual",
+                "10 times",
+                "Store / peer per second, usual",
+                "10 times",
+                "Store's CPU µs, usual",
+                "growth"));
         for (Row row : rows) {
             cells.add(List.of(
                     row.name,
@@ -112,8 +133,9 @@ public final class InterfacesBenchmark {
                     ratio(row.growth())));
         }
         Row growing = Collections.max(rows, Comparator.comparingDouble(Row::growth));
-        return "worst ratio: " + rows.getFirst().name + ", " + ratio(rows.getFirst().worst()) + "; worst growth: " + growing.name + ", "
-                + ratio(growing.growth()) + "\n\n" + MarkdownTable.of(cells);
+        return "worst ratio: " + rows.getFirst().name + ", "
+                + ratio(rows.getFirst().worst()) + "; worst growth: " + growing.name + ", " + ratio(growing.growth())
+                + "\n\n" + MarkdownTable.of(cells);
     }
 
     private static String ratio(double value) {

@@ -1,11 +1,11 @@
 package dev.store.bench.interfaces;
-import java.util.List;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import java.util.stream.Stream;
-import java.nio.charset.StandardCharsets;
 
 import com.google.common.io.Resources;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * The requests that are timed together, such as a registration and its removal. A resource has one script in each paragraph: its name, and
@@ -16,7 +16,8 @@ record Script(String name, List<Step> steps) {
 
     static List<Script> of(String api) {
         try {
-            String text = Resources.toString(Resources.getResource("interfaces/" + api + ".txt"), StandardCharsets.UTF_8);
+            String text =
+                    Resources.toString(Resources.getResource("interfaces/" + api + ".txt"), StandardCharsets.UTF_8);
             return Stream.of(text.strip().split("\n\n", -1)).map(Script::parse).toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,17 +1,18 @@
 package dev.store.bench.interfaces;
-import java.nio.file.Path;
-import java.util.TreeMap;
+
+import dev.store.api.client.StoreClient;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.Draft;
-import java.nio.file.Files;
-import java.util.Map;
-import java.util.stream.Collectors;
-import java.time.Duration;
-import dev.store.api.client.StoreClient;
-import java.io.UncheckedIOException;
-import java.util.List;
 import dev.store.harness.ExternalCommand;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Spring Cloud Config's API, beside one Config Server on a local git repository. Each application has about 5 KiB of YAML. */
@@ -50,10 +51,16 @@ final class SpringApi implements Api {
             files.put("service-" + i + ".yml", yaml(i, 15));
             files.put("service-" + i + "-prod.yml", yaml(-i, 3));
         }
-        try (StoreClient client = StoreClient.builder().endpoints(store.endpoints()).timeout(Duration.ofMinutes(1)).build()) {
+        try (StoreClient client = StoreClient.builder()
+                .endpoints(store.endpoints())
+                .timeout(Duration.ofMinutes(1))
+                .build()) {
             for (Map.Entry<String, String> file : files.entrySet()) {
                 Files.writeString(repository.resolve(file.getKey()), file.getValue());
-                client.config().publish(Draft.of("spring/" + file.getKey(), file.getValue()).as(ConfigFormat.YAML)).join();
+                client.config()
+                        .publish(Draft.of("spring/" + file.getKey(), file.getValue())
+                                .as(ConfigFormat.YAML))
+                        .join();
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -64,12 +71,14 @@ final class SpringApi implements Api {
 
     private static String yaml(int seed, int sections) {
         return IntStream.range(0, sections)
-                .mapToObj(i -> "section%d:\n  port: %d\n  text: 'v%s'\n".formatted(i, 8_000 + i, DataSet.value(31 * seed + i)))
+                .mapToObj(i ->
+                        "section%d:\n  port: %d\n  text: 'v%s'\n".formatted(i, 8_000 + i, DataSet.value(31 * seed + i)))
                 .collect(Collectors.joining());
     }
 
     private void git(String... arguments) {
-        List<String> program = List.of("git", "-c", "user.name=bench", "-c", "user.email=bench@example.invalid", "-c", "commit.gpgsign=false");
+        List<String> program = List.of(
+                "git", "-c", "user.name=bench", "-c", "user.email=bench@example.invalid", "-c", "commit.gpgsign=false");
         try (ExternalCommand git = new ExternalCommand(program, repository.resolveSibling("."), Map.of())) {
             ExternalCommand.Result result = git.run(arguments);
             if (result.exitCode() != 0) {

@@ -1,4 +1,5 @@
 package dev.store.bench.interfaces;
+
 import java.util.List;
 
 /**

@@ -1,5 +1,4 @@
 package dev.store.bench.load;
-import java.util.Map;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.buffer.Unpooled;
@@ -22,6 +21,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -74,7 +74,8 @@ public final class HttpClients implements AutoCloseable {
     }
 
     /** Like the other overload, with more headers. */
-    public CompletableFuture<Response> send(int client, String method, String path, String body, Map<String, String> headers) {
+    public CompletableFuture<Response> send(
+            int client, String method, String path, String body, Map<String, String> headers) {
         Connection connection = connections.get(client);
         byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
         FullHttpRequest request = new DefaultFullHttpRequest(
@@ -83,7 +84,7 @@ public final class HttpClients implements AutoCloseable {
                 .set(HttpHeaderNames.HOST, connection.endpoint)
                 .set(HttpHeaderNames.CONTENT_LENGTH, bytes.length);
         headers.forEach(request.headers()::set);
- CompletableFuture<Response> response = connection.responses.expect();
+        CompletableFuture<Response> response = connection.responses.expect();
         connection.channel.writeAndFlush(request).addListener(sent -> {
             if (!sent.isSuccess()) {
                 response.completeExceptionally(sent.cause());
@@ -129,7 +130,13 @@ public final class HttpClients implements AutoCloseable {
                 reply.complete(new Response(
                         response.status().code(),
                         Long.parseLong(response.headers().get("X-Consul-Index", "0")),
-                        response.content().toString(0, Math.min(MAX_DECODED_BYTES, response.content().readableBytes()), StandardCharsets.UTF_8),
+                        response.content()
+                                .toString(
+                                        0,
+                                        Math.min(
+                                                MAX_DECODED_BYTES,
+                                                response.content().readableBytes()),
+                                        StandardCharsets.UTF_8),
                         response.content().readableBytes()));
             }
         }

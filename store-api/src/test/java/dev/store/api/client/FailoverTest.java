@@ -159,12 +159,14 @@ class FailoverTest {
     @Test
     void aTimeoutHasAReadableMessage() {
         try (StoreClient single = StoreClient.connect(one.endpoint()).timeout(Duration.ofSeconds(2))) {
-            
+
             one.always(FakeMember.Fault.HANG, ErrorCode.INTERNAL);
             StoreException error = failure(single.kv().get("a"));
 
             // On a busy machine the watchdog's ping is late too, and the call then makes another attempt.
-            assertThat(error).hasMessageMatching(one.endpoint() + " did not respond within [0-9.]+ s( \\(after \\d attempts.*)?");
+            assertThat(error)
+                    .hasMessageMatching(
+                            one.endpoint() + " did not respond within [0-9.]+ s( \\(after \\d attempts.*)?");
             assertThat(error.toString()).contains(": DEADLINE_EXCEEDED: " + one.endpoint());
         }
     }

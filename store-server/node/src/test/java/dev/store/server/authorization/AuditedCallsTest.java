@@ -64,8 +64,8 @@ class AuditedCallsTest {
             "store.v1.Maintenance/Diagnose",
             "store.v1.Maintenance/Hash",
             // It has a line only when it moves a home, which MovedHomesTest covers.
-"store.v1.Regions/Exchange",
-"store.v1.Regions/Status",
+            "store.v1.Regions/Exchange",
+            "store.v1.Regions/Status",
             "store.v1.Xds/Dump",
             "store.v1.Xds/ListClients",
             "etcdserverpb.Auth/RoleGet",

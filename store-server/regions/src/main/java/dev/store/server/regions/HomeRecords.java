@@ -1,11 +1,11 @@
 package dev.store.server.regions;
-import dev.store.api.v1.RegionsGrpc;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.FormerHome;
 import dev.store.api.v1.FormerHome.State;
 import dev.store.api.v1.GroupHome;
 import dev.store.api.v1.RegionSelection;
+import dev.store.api.v1.RegionsGrpc;
 import dev.store.raft.Caller;
 import dev.store.raft.keyspace.FeatureLevel;
 import dev.store.raft.keyspace.request.Requests;
@@ -95,9 +95,12 @@ record HomeRecords(RegionContext context) {
 
     private CompletableFuture<?> write(Caller from, RegionView.Stored<GroupHome> before, GroupHome after) {
         ByteString key = RegionView.homeKey(after.getGroup());
-        RecordCommand command = RecordCommand.by(JOB.in(after.getNamespace())).whenModifiedAt(key, before.revision()).put(key, after);
+        RecordCommand command = RecordCommand.by(JOB.in(after.getNamespace()))
+                .whenModifiedAt(key, before.revision())
+                .put(key, after);
         return context.server().records().commitAndAwaitViews(command.build()).thenAccept(result -> {
-            if (result.getTxn().getSucceeded() && !after.getHome().equals(before.value().getHome())) {
+            if (result.getTxn().getSucceeded()
+                    && !after.getHome().equals(before.value().getHome())) {
                 context.server()
                         .authorizer()
                         .recordAdminAction(

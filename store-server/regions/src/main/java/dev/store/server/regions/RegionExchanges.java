@@ -64,9 +64,11 @@ record RegionExchanges(RegionContext context, CopyingRegions copying) {
                     requirePeer(request);
                     share(report);
                     return new HomeRecords(context)
-                            .merge(caller, heard.stream()
-                                    .filter(home -> mayKnow(permissions, region, stored(home), home))
-                                    .toList());
+                            .merge(
+                                    caller,
+                                    heard.stream()
+                                            .filter(home -> mayKnow(permissions, region, stored(home), home))
+                                            .toList());
                 })
                 .thenApply(_ -> RegionExchangeResponse.newBuilder()
                         .setHeader(context.server()

@@ -84,6 +84,12 @@ class EveryReadTest extends TwoRegions {
         try (StoreClient client = eu.cluster.node(0).connect();
                 ServiceBalancer balancer = client.services().balancer(service, BalancerOptions.DEFAULT)) {
             balancer.ready().join();
+            // Fills the caches.
+            for (String path : List.of(
+                    "/v1/health/service/%s?passing",
+                    "/v1/health/connect/%s?passing", "/v1/catalog/services", "/eureka/apps/%s", "/eureka/vips/%s")) {
+                get(path.formatted(service), "");
+            }
             enter(state, service);
 
             String called = state == State.HEALTHY || (state == State.EVACUATED && standby) ? LOCAL : TARGET;

@@ -27,11 +27,11 @@ import io.grpc.Channel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.assertj.core.api.Assertions;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -203,7 +203,7 @@ class MovedHomesTest extends TwoRegions {
     @Test
     void neitherAReaderNorARestoredCopyOfARegionCanMakeAGroupReadOnly(@TempDir Path directory) throws IOException {
         Path audit = directory.resolve("audit.log");
- try (Region home = new Region(directory, "ap", 1, Map.of("audit.file", audit.toString()))) {
+        try (Region home = new Region(directory, "ap", 1, Map.of("audit.file", audit.toString()))) {
             Grant read = Grant.newBuilder()
                     .addActions(AccessAction.ACCESS_ACTION_READ)
                     .setKind(AccessKind.ACCESS_KIND_CONFIGURATION)
@@ -226,8 +226,12 @@ class MovedHomesTest extends TwoRegions {
                 return !problems(home).isEmpty();
             });
             awaitReadOnly(home, eu);
-            await("the audit line", () -> Assertions.linesOf(audit).stream()
-                    .anyMatch(line -> line.contains("\"act\"") && line.contains("token:link-eu") && line.contains("Regions/Exchange")));
+            await(
+                    "the audit line",
+                    () -> Assertions.linesOf(audit).stream()
+                            .anyMatch(line -> line.contains("\"act\"")
+                                    && line.contains("token:link-eu")
+                                    && line.contains("Regions/Exchange")));
         }
     }
 

@@ -1,35 +1,36 @@
 package dev.store.e2e.clients;
-import dev.store.harness.Distribution;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.List;
-import java.util.Deque;
-import java.io.UncheckedIOException;
-import java.util.Set;
-import dev.store.harness.StoreCommand;
-import java.util.Map;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.Test;
-import java.util.Objects;
-import java.io.InputStream;
-import dev.store.harness.PeerProcess;
-import org.junit.jupiter.api.Timeout;
-import java.util.stream.Collectors;
-import java.util.ArrayList;
-import java.nio.charset.StandardCharsets;
-import java.util.LinkedHashMap;
-import org.junit.jupiter.api.AfterEach;
-import java.io.IOException;
-import java.nio.file.Files;
-import dev.store.harness.Await;
-import java.time.Duration;
-import java.net.URI;
-import java.util.Collections;
-import java.util.ArrayDeque;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.harness.Await;
 import dev.store.harness.Cluster;
+import dev.store.harness.Distribution;
+import dev.store.harness.PeerProcess;
 import dev.store.harness.Ports;
+import dev.store.harness.StoreCommand;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs real callers under load through a rolling deployment, a killed instance, the loss of all local instances, the return and an
@@ -107,13 +108,16 @@ class FailoverLoadIT {
         callers.forEach(CallerLoad::close);
         for (CallerLoad caller : callers) {
             List<CallerLoad.Outcome> all = caller.outcomes();
-            System.out.println(caller.name + ": " + all.stream().filter(one -> !one.succeeded()).count() + " of " + all.size() + " failed");
+            System.out.println(caller.name + ": "
+                    + all.stream().filter(one -> !one.succeeded()).count() + " of " + all.size() + " failed");
         }
-        assertThat(callers).allSatisfy(caller -> assertThat(caller.outcomes())
-                .as(caller.name)
-                .filteredOn(one -> !one.succeeded())
-                .filteredOn(one -> (caller.name.equals("traefik") ? undetected : kills).stream().noneMatch(time -> time.overlaps(one)))
-                .isEmpty());
+        assertThat(callers)
+                .allSatisfy(caller -> assertThat(caller.outcomes())
+                        .as(caller.name)
+                        .filteredOn(one -> !one.succeeded())
+                        .filteredOn(one -> (caller.name.equals("traefik") ? undetected : kills)
+                                .stream().noneMatch(time -> time.overlaps(one)))
+                        .isEmpty());
     }
 
     private Set<Integer> startRegions() {
@@ -134,18 +138,26 @@ class FailoverLoadIT {
 
     private void startCallers() throws IOException {
         String spring = HOME.resolve("clients/spring/target/classes") + ":"
-                + Files.readString(HOME.resolve("clients/spring/target/example-classpath.txt")).strip();
+                + Files.readString(HOME.resolve("clients/spring/target/example-classpath.txt"))
+                        .strip();
         String java = Path.of(System.getProperty("java.home"), "bin") + "/java";
         run(eu, caller("spring"), """
                 "$1c" -proc:none -cp "$2" -d classes "$3" &&
                 exec "$1" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "classes:$2" dev.store.example.SpringCaller \
-                  --server.address=127.0.0.1 --server.port=$0 --store.discovery.register=false --store.timeout=1m""",
-                java, spring, HOME + "/tests/e2e/src/test/resources/callers/SpringCaller.java");
+                  --server.address=127.0.0.1 --server.port=$0 --store.discovery.register=false --store.timeout=1m""", java, spring, HOME + "/tests/e2e/src/test/resources/callers/SpringCaller.java");
         python(eu, caller("python"), "caller");
-        run(eu, caller("go"), "go build -C \"$1\" -o \"$PWD/caller\" ./internal/caller && exec ./caller $0", HOME + "/clients/go");
+        run(
+                eu,
+                caller("go"),
+                "go build -C \"$1\" -o \"$PWD/caller\" ./internal/caller && exec ./caller $0",
+                HOME + "/clients/go");
         int envoy = caller("envoy");
         store(eu, "xds bootstrap --for envoy --service pay --listen 127.0.0.1:" + envoy + " > envoy.json");
-        run(eu, envoy, "exec \"$1\" -c envoy.json --disable-hot-restart --concurrency 1 -l warn", PeerProcess.program("envoy"));
+        run(
+                eu,
+                envoy,
+                "exec \"$1\" -c envoy.json --disable-hot-restart --concurrency 1 -l warn",
+                PeerProcess.program("envoy"));
         run(eu, caller("traefik"), """
                 exec "$1" --global.checkNewVersion=false --global.sendAnonymousUsage=false --entrypoints.web.address=127.0.0.1:$0 \
                   --providers.consulcatalog.endpoint.address=$STORE_ENDPOINTS --providers.consulcatalog.refreshInterval=1s""", PeerProcess.program("traefik"));
@@ -187,17 +199,23 @@ class FailoverLoadIT {
         kills.add(new Interval(start, System.nanoTime() + NOTICE_NANOS));
         Await.until(Await.TIMEOUT, "the expiry", () -> Collections.disjoint(resolved(eu), ports));
         // Traefik polls every second, and applies a change within two more.
-        undetected.add(new Interval(start, System.nanoTime() + Duration.ofSeconds(4).toNanos()));
+        undetected.add(
+                new Interval(start, System.nanoTime() + Duration.ofSeconds(4).toNanos()));
     }
 
     /** Waits until only these instances have answered each caller's last requests, which began after this call. */
     private void awaitServedBy(Set<Integer> ports) {
         long start = System.nanoTime();
         for (CallerLoad caller : callers) {
-            Await.until(Await.TIMEOUT, caller.name + " to reach only " + ports, () -> caller.outcomes().reversed().stream()
-                            .takeWhile(one -> one.startNanos() - start > 0 && one.succeeded() && ports.contains(Integer.valueOf(one.body())))
-                            .count()
-                    >= 40);
+            Await.until(
+                    Await.TIMEOUT,
+                    caller.name + " to reach only " + ports,
+                    () -> caller.outcomes().reversed().stream()
+                                    .takeWhile(one -> one.startNanos() - start > 0
+                                            && one.succeeded()
+                                            && ports.contains(Integer.valueOf(one.body())))
+                                    .count()
+                            >= 40);
         }
     }
 
@@ -206,7 +224,8 @@ class FailoverLoadIT {
     }
 
     private Set<Integer> scraped() {
-        return ports("http://127.0.0.1:" + prometheus + "/api/v1/targets?state=active", "\"instance\":\"[\\d.]+:(\\d+)");
+        return ports(
+                "http://127.0.0.1:" + prometheus + "/api/v1/targets?state=active", "\"instance\":\"[\\d.]+:(\\d+)");
     }
 
     private static Set<Integer> ports(String url, String pattern) {
@@ -231,7 +250,9 @@ class FailoverLoadIT {
         List<String> command = new ArrayList<>(List.of("bash", "-c", script, String.valueOf(port)));
         command.addAll(List.of(arguments));
         PeerProcess process = PeerProcess.start(
-                command, Map.of("STORE_ENDPOINTS", cluster.endpoints(), "STORE_TIMEOUT", "60s"), directory.resolve(port + ".log"));
+                command,
+                Map.of("STORE_ENDPOINTS", cluster.endpoints(), "STORE_TIMEOUT", "60s"),
+                directory.resolve(port + ".log"));
         open.push(process);
         return process;
     }

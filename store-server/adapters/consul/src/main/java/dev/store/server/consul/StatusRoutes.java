@@ -2,8 +2,8 @@ package dev.store.server.consul;
 
 import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.Member;
-import dev.store.api.v1.MemberRole;
 import dev.store.api.v1.MembersRequest;
+import dev.store.raft.ReplicaInfo;
 import dev.store.server.consul.model.Nodes;
 import dev.store.server.consul.protocol.ConsulException;
 import dev.store.server.consul.protocol.ConsulJson;
@@ -30,14 +30,14 @@ final class StatusRoutes {
     private static final String VERSION = "1.15.0";
 
     void add(ConsulRoutes routes) {
-        routes.get("status/leader", request -> members(request).thenApply(StatusRoutes::leader))
+        routes.get("status/leader", request -> cluster(request).thenApply(StatusRoutes::leader))
                 .as(WorkClass.ADMINISTRATION)
                 .get(
                         "status/peers",
-                        request -> members(request)
-                                .thenApply(members -> ConsulResponse.json(ConsulJson.array(members.stream()
-                                        .filter(member -> member.getRole() != MemberRole.MEMBER_ROLE_LEARNER)
-                                        .map(Member::getRaftEndpoint)
+                        request -> cluster(request)
+                                .thenApply(info -> ConsulResponse.json(ConsulJson.array(info.members().stream()
+                                        .filter(member -> !member.learner())
+                                        .map(ReplicaInfo.MemberAddress::raftEndpoint)
                                         .toList()))))
                 .as(WorkClass.ADMINISTRATION)
                 .getPublic("agent/self", StatusRoutes::self)
@@ -71,23 +71,28 @@ final class StatusRoutes {
                         ConsulResponse.json(ConsulJson.array()).withIndex(1).completed());
     }
 
+    /** As in Consul, the member answers from its own Raft state, so a frozen one delays nobody else. */
+    private static CompletableFuture<ReplicaInfo> cluster(ConsulRequest request) {
+        return request.backend()
+                .requireAny(request)
+                .thenApply(_ -> request.backend().replicaInfo());
+    }
+
     private static CompletableFuture<ConsulResponse> raftConfiguration(ConsulRequest request) {
-        return request.call(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
-                .thenApply(response -> {
-                    ObjectNode json = ConsulJson.object();
-                    ArrayNode servers = json.putArray("Servers");
-                    for (Member member : response.getMembersList()) {
-                        servers.addObject()
-                                .put("ID", Nodes.id(member.getName()))
-                                .put("Node", member.getName())
-                                .put("Address", member.getRaftEndpoint())
-                                .put("Leader", member.getRole() == MemberRole.MEMBER_ROLE_LEADER)
-                                .put("ProtocolVersion", "3")
-                                .put("Voter", member.getRole() != MemberRole.MEMBER_ROLE_LEARNER);
-                    }
-                    return ConsulResponse.json(
-                            json.put("Index", response.getHeader().getRevision()));
-                });
+        return cluster(request).thenApply(info -> {
+            ObjectNode json = ConsulJson.object();
+            ArrayNode servers = json.putArray("Servers");
+            for (ReplicaInfo.MemberAddress member : info.members()) {
+                servers.addObject()
+                        .put("ID", Nodes.id(member.name()))
+                        .put("Node", member.name())
+                        .put("Address", member.raftEndpoint())
+                        .put("Leader", member.name().equals(info.leader()))
+                        .put("ProtocolVersion", "3")
+                        .put("Voter", !member.learner());
+            }
+            return ConsulResponse.json(json.put("Index", info.revision()));
+        });
     }
 
     private static CompletableFuture<List<Member>> members(ConsulRequest request) {
@@ -95,10 +100,10 @@ final class StatusRoutes {
                 .thenApply(response -> response.getMembersList());
     }
 
-    private static ConsulResponse leader(List<Member> members) {
-        return ConsulResponse.json(StringNode.valueOf(members.stream()
-                .filter(member -> member.getRole() == MemberRole.MEMBER_ROLE_LEADER)
-                .map(Member::getRaftEndpoint)
+    private static ConsulResponse leader(ReplicaInfo info) {
+        return ConsulResponse.json(StringNode.valueOf(info.members().stream()
+                .filter(member -> member.name().equals(info.leader()))
+                .map(ReplicaInfo.MemberAddress::raftEndpoint)
                 .findFirst()
                 .orElse("")));
     }

@@ -17,5 +17,6 @@ class ReleasedConsulRoutesTest {
                 .routes()
                 .forEach((path, route) -> route.methods().forEach(method -> served.add(method + " /v1/" + path)));
 
-        assertThat(ReleasedLists.missing("routes-consul.txt", served)).isEmpty(); }
+        assertThat(ReleasedLists.missing("routes-consul.txt", served)).isEmpty();
+    }
 }

@@ -13,10 +13,12 @@ import dev.store.server.kernel.collections.LazyLists;
 import dev.store.server.kernel.http.JsonChunks;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -125,9 +127,26 @@ final class Applications {
                 .orElse(null);
     }
 
-    /** The instances of all applications. */
-    Stream<EurekaInstance> all() {
-        return names().stream().flatMap(name -> instances(of(name)).values().stream());
+    /** A number that rises with each change of any application. */
+    long revision() {
+        return services.revision(NAMESPACE);
+    }
+
+    /** The instance with an id in the first application that has one. The index lacks the instances of failover targets. */
+    Optional<EurekaInstance> withId(String id) {
+        Set<String> candidates = new HashSet<>(services.withFailover(NAMESPACE));
+        // Both the node and the id in NODE:ID can have colons.
+        int start = 0;
+        do {
+            services.withId(NAMESPACE, id.substring(start))
+                    .forEach(known -> candidates.add(known.registered().getService()));
+            start = id.indexOf(':', start) + 1;
+        } while (start > 0);
+        return candidates.stream()
+                .map(EurekaInstance::application)
+                .sorted()
+                .flatMap(application -> Stream.ofNullable(find(of(application), id)))
+                .findFirst();
     }
 
     /** The document of one application. Those of its instances are built while they are written, because each takes kilobytes. */

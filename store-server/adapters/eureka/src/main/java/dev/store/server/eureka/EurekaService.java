@@ -1,5 +1,6 @@
 package dev.store.server.eureka;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Lists;
 import com.linecorp.armeria.common.ExchangeType;
 import com.linecorp.armeria.common.HttpData;
@@ -23,10 +24,12 @@ import dev.store.server.kernel.auth.Authorizer;
 import dev.store.server.kernel.auth.ReadFilter;
 import dev.store.server.kernel.http.AdapterCalls;
 import dev.store.server.kernel.http.ClassifiedService;
+import dev.store.server.kernel.http.EncodedBody;
 import dev.store.server.kernel.http.JsonChunks;
 import dev.store.server.kernel.http.LargeHttpResponses;
 import dev.store.server.kernel.http.ListBody;
 import dev.store.server.kernel.http.NonStreamingService;
+import dev.store.server.kernel.http.ResponseCache;
 import dev.store.server.kernel.http.Utf8Targets;
 import dev.store.server.kernel.records.Records;
 import java.util.Iterator;
@@ -36,6 +39,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
@@ -71,8 +75,11 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
     private final Applications local;
 
     private final EurekaWrites writes;
-    private final ApplicationListCache allApplications;
-    private final ApplicationListCache delta;
+    private final RecentChanges changes;
+    private final ResponseCache<ListKey> lists = new ResponseCache<>();
+
+    /** @param selection what selects the instances, apart from the route */
+    private record ListKey(EurekaRoute route, boolean json, Object selection) {}
 
     EurekaService(
             AdapterCalls store,
@@ -88,9 +95,7 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
         this.local = local;
         this.inventory = inventory;
         this.writes = new EurekaWrites(local, records, System::currentTimeMillis);
-        this.allApplications = new ApplicationListCache(
-                changes::registryVersion, selected -> applications.list(instance -> true, 1, selected));
-        this.delta = new ApplicationListCache(changes::deltaVersion, changes::list);
+        this.changes = changes;
     }
 
     @Override
@@ -138,25 +143,50 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
         // The hash in front of a list takes a pass over all its instances.
         context.setRequestTimeout(TimeoutMode.SET_FROM_START, ListBody.TIMEOUT);
         return switch (route.operation()) {
-            case GET_ALL ->
-                list(
-                        context,
-                        json,
-                        () -> takesInventory(context)
-                                ? body(inventory.list(_ -> true, 1, accountant(context)), json)
-                                : allApplications.body(json, accountant(context)));
-            case GET_DELTA -> list(context, json, () -> delta.body(json, accountant(context)));
+            case GET_ALL -> {
+                Applications shown = takesInventory(context) ? inventory : applications;
+                yield requireRead(context, NameRange.ALL)
+                        .thenCompose(_ -> list(
+                                context,
+                                new ListKey(route, json, takesInventory(context)),
+                                changes.registryVersion(),
+                                () -> shown.list(_ -> true, 1, accountant(context))));
+            }
+            // Catching up can take long.
+            case GET_DELTA ->
+                requireRead(context, NameRange.ALL)
+                        .thenComposeAsync(
+                                _ -> list(
+                                        context,
+                                        new ListKey(route, json, ""),
+                                        changes.deltaVersion(),
+                                        () -> changes.list(accountant(context))),
+                                context.blockingTaskExecutor());
             case GET_VIP, GET_SECURE_VIP -> {
                 boolean secure = route.operation() == EurekaRoute.Operation.GET_SECURE_VIP;
                 Predicate<EurekaInstance> wanted = instance -> instance.hasVip(route.name(), secure);
-                yield list(context, json, () -> body(applications.list(wanted, NO_VERSION, accountant(context)), json));
+                yield requireRead(context, NameRange.ALL)
+                        .thenCompose(_ -> list(
+                                context,
+                                new ListKey(route, json, ""),
+                                applications.revision(),
+                                () -> applications.list(wanted, NO_VERSION, accountant(context))));
             }
             case GET_BY_ID ->
-                list(
-                        context,
-                        json,
-                        () -> body(root("instance", byId(route.name()).json()), json));
-            default -> application(context, route, json);
+                requireRead(context, NameRange.ALL)
+                        .thenApplyAsync(
+                                _ -> instance(
+                                        context,
+                                        applications.withId(route.name()).orElse(null),
+                                        json),
+                                context.blockingTaskExecutor());
+            default ->
+                requireRead(context, NameRange.of(EurekaRegistration.service(route.name())))
+                        .thenCompose(caller -> application(
+                                context,
+                                route,
+                                permitted(context, caller, applications.of(route.name()), RequiredPermission::read),
+                                json));
         };
     }
 
@@ -174,46 +204,57 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
         };
     }
 
-    private EurekaInstance byId(String id) {
-        return applications
-                .all()
-                .filter(instance -> instance.id().equals(id))
-                .findFirst()
-                .orElseThrow(EurekaException::notFound);
+    private static HttpResponse instance(
+            ServiceRequestContext context, @Nullable EurekaInstance instance, boolean json) {
+        if (instance == null) {
+            throw EurekaException.notFound();
+        }
+        return body(root("instance", instance.json()), json).send(context, type(json));
     }
 
-    /** A list can be large, so it is serialized off the event loops. */
-    private CompletableFuture<HttpResponse> list(ServiceRequestContext context, boolean json, Supplier<ListBody> body) {
-        return requireRead(context, NameRange.ALL)
-                .thenApplyAsync(done -> body.get().send(context, type(json)), context.blockingTaskExecutor());
+    /** A list can be large, so it is encoded off the event loops, and once for each version. */
+    private CompletableFuture<HttpResponse> list(
+            ServiceRequestContext context, ListKey key, long version, Supplier<ObjectNode> list) {
+        EncodedBody cached = lists.find(key, version);
+        if (cached != null) {
+            return CompletableFuture.completedFuture(cached.send(context, type(key.json)));
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Supplier<ObjectNode> tree = Suppliers.memoize(list::get)::get;
+                    EncodedBody built = lists.build(key, version, () -> chunks(tree.get(), key.json));
+                    return built == null
+                            ? body(tree.get(), key.json).send(context, type(key.json))
+                            : built.send(context, type(key.json));
+                },
+                context.blockingTaskExecutor());
     }
 
     private CompletableFuture<HttpResponse> application(
-            ServiceRequestContext context, EurekaRoute route, boolean json) {
-        return requireRead(context, NameRange.of(EurekaRegistration.service(route.name())))
-                .thenApplyAsync(
-                        caller -> {
-                            List<ResolvedService> found =
-                                    permitted(context, caller, applications.of(route.name()), RequiredPermission::read);
-                            if (route.operation() == EurekaRoute.Operation.GET_INSTANCE) {
-                                EurekaInstance instance = Applications.find(found, route.id());
-                                if (instance == null) {
-                                    throw EurekaException.notFound();
-                                }
-                                return body(root("instance", instance.json()), json)
-                                        .send(context, type(json));
-                            }
-                            List<EurekaInstance> instances = Applications.select(found, instance -> true);
-                            accountant(context).accept(instances.size());
-                            if (instances.isEmpty()) {
-                                throw EurekaException.notFound();
-                            }
-                            ObjectNode application = Applications.application(
+            ServiceRequestContext context, EurekaRoute route, List<ResolvedService> found, boolean json) {
+        if (route.operation() == EurekaRoute.Operation.GET_INSTANCE) {
+            return CompletableFuture.supplyAsync(
+                    () -> instance(context, Applications.find(found, route.id()), json),
+                    context.blockingTaskExecutor());
+        }
+        long version = found.stream().mapToLong(ResolvedService::revision).max().orElse(0);
+        return list(
+                context,
+                new ListKey(
+                        route, json, found.stream().map(ResolvedService::name).toList()),
+                version,
+                () -> {
+                    List<EurekaInstance> instances = Applications.select(found, _ -> true);
+                    accountant(context).accept(instances.size());
+                    if (instances.isEmpty()) {
+                        throw EurekaException.notFound();
+                    }
+                    return root(
+                            "application",
+                            Applications.application(
                                     EurekaInstance.application(route.name()),
-                                    Lists.transform(instances, EurekaInstance::json));
-                            return body(root("application", application), json).send(context, type(json));
-                        },
-                        context.blockingTaskExecutor());
+                                    Lists.transform(instances, EurekaInstance::json)));
+                });
     }
 
     /** A permission for some services of a namespace. */

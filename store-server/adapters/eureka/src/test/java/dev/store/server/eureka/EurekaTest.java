@@ -10,7 +10,9 @@ import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.ResolveRequest;
 import dev.store.server.testing.OneNode;
 import dev.store.server.testing.TestCluster;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -20,8 +22,13 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectMapper;
@@ -185,5 +192,53 @@ class EurekaTest extends OneNode {
         }
         assertThat(status("GET", "none")).isEqualTo(404);
         assertThat(status("PATCH", "apps/" + app)).isEqualTo(405);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"gzip|true", "deflate, GZIP;q=0.5|true", "gzip;q=0|false", "identity|false"})
+    void aListIsCompressedForAClientThatAcceptsIt(String accepted, boolean compressed) throws Exception {
+        for (int id = 0; id < 5; id++) {
+            node().discovery()
+                    .register(RegisterRequest.newBuilder()
+                            .setInstance(Instance.newBuilder()
+                                    .setService(app.toLowerCase(Locale.ROOT))
+                                    .setNode("host")
+                                    .setId("i" + id)
+                                    .setAddress("10.0.0.1")
+                                    .addPorts(Port.newBuilder().setNumber(80 + id)))
+                            .build());
+        }
+
+        HttpResponse<byte[]> response = client.send(
+                HttpRequest.newBuilder(
+                                URI.create("http://127.0.0.1:" + node().server().clientPort() + "/eureka/apps/" + app))
+                        .header("Accept", "application/json")
+                        .header("Accept-Encoding", accepted)
+                        .build(),
+                BodyHandlers.ofByteArray());
+
+        assertThat(response.headers().firstValue("Content-Encoding"))
+                .isEqualTo(compressed ? Optional.of("gzip") : Optional.empty());
+        InputStream body = new ByteArrayInputStream(response.body());
+        JsonNode list = JSON.readTree(compressed ? new GZIPInputStream(body) : body);
+        assertThat(list).isEqualTo(get("apps/" + app));
+        assertThat(list.path("application").path("instance")).hasSize(5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"apps", "apps/APP", "vips/vip-APP"})
+    void aListThatWasReadBeforeHasEachChange(String route) {
+        String path = route.replace("APP", app);
+        register("STARTING");
+        assertThat(get(path).toString()).contains("vip-" + app);
+
+        assertThat(status("PUT", "apps/" + app + "/host:1/metadata?mark=new-" + app))
+                .isEqualTo(200);
+        assertThat(get(path).toString()).contains("new-" + app);
+
+        assertThat(status("DELETE", "apps/" + app + "/host:1")).isEqualTo(200);
+        assertThat(get(path).toString()).doesNotContain("vip-" + app);
     }
 }

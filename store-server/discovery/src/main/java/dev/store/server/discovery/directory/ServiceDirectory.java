@@ -1,5 +1,6 @@
 package dev.store.server.discovery.directory;
 
+import com.google.common.collect.Sets;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.ResolveRequest;
@@ -66,6 +67,16 @@ public interface ServiceDirectory {
     /** The instances on a {@linkplain Instances#host node}, whose name may be in any letter case. */
     default List<ResolvedInstance> onHost(String namespace, String host) {
         return scan(namespace, instance -> Instances.host(instance).equalsIgnoreCase(host));
+    }
+
+    /** Some instances in the order of their services, among which is the first one of each node. */
+    default List<ResolvedInstance> firstOnEachHost(String namespace) {
+        return scan(namespace, _ -> true);
+    }
+
+    /** Includes each local service with an instance that is not passing or is draining, and {@link Instances#NODES} for such a node. */
+    default Set<String> troubled(String namespace) {
+        return Sets.union(names(namespace), Set.of(Instances.NODES));
     }
 
     /** The instances with an id, in all services and on all nodes. */

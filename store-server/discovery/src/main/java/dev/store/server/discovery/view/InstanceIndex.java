@@ -121,6 +121,23 @@ public final class InstanceIndex {
         return found;
     }
 
+    /** Sorted keys, among which is the first instance of each node. The cost follows the number of nodes. */
+    List<InstanceKey> firstOnEachHost() {
+        List<InstanceKey> found = new ArrayList<>();
+        for (InstanceKey key = byNode.ceiling(LOWEST);
+                key != null;
+                key = byNode.ceiling(new InstanceKey("", key.node() + '\0', ""))) {
+            found.add(key);
+        }
+        for (Entry entry = entries.ceiling(new Entry(By.HOST, "", LOWEST));
+                entry != null && entry.by == By.HOST;
+                entry = entries.ceiling(new Entry(By.HOST, entry.name + '\0', LOWEST))) {
+            found.add(entry.key);
+        }
+        found.sort(Comparator.naturalOrder());
+        return found;
+    }
+
     /** Records that a service was added or deleted. */
     void service(String name, boolean known) {
         String lower = name.toLowerCase(Locale.ROOT);

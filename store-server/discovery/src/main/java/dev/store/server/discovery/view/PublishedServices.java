@@ -1,5 +1,6 @@
 package dev.store.server.discovery.view;
 
+import dev.store.api.v1.ServiceSummary;
 import dev.store.server.discovery.directory.Instances;
 import dev.store.server.discovery.regions.RegionNames;
 import dev.store.server.discovery.request.InstanceKey;
@@ -23,6 +24,9 @@ final class PublishedServices {
 
     /** The names of the services that have instances. */
     final NavigableSet<String> populated = new ConcurrentSkipListSet<>();
+
+    /** The names of the services, and of the nodes' records, with an instance that is not passing or is draining. */
+    final Set<String> troubled = ConcurrentHashMap.newKeySet();
 
     /** The revision of the record of each unused service. */
     final Map<String, Long> unused = new ConcurrentHashMap<>();
@@ -82,6 +86,12 @@ final class PublishedServices {
             index.replace(before == null ? null : before.find(key), snapshot == null ? null : snapshot.find(key));
         }
         trackUse(service, snapshot);
+        ServiceSummary summary = snapshot == null ? ServiceSummary.getDefaultInstance() : snapshot.summary();
+        if (summary.getWarning() + summary.getCritical() + summary.getDraining() > 0) {
+            troubled.add(service.name());
+        } else {
+            troubled.remove(service.name());
+        }
     }
 
     private void trackUse(ServiceRecords service, @Nullable ServiceSnapshot snapshot) {

@@ -220,6 +220,22 @@ public final class ServiceView implements RecordView {
                         .toList();
     }
 
+    /** See {@link ServiceDirectory#firstOnEachHost}. */
+    List<LiveInstance> firstOnEachHost(String namespace) {
+        PublishedServices visible = published.get(namespace);
+        return visible == null
+                ? List.of()
+                : visible.index.firstOnEachHost().stream()
+                        .flatMap(key -> Stream.ofNullable(find(namespace, key)))
+                        .toList();
+    }
+
+    /** See {@link ServiceDirectory#troubled}. */
+    Set<String> troubled(String namespace) {
+        PublishedServices visible = published.get(namespace);
+        return visible == null ? Set.of() : visible.troubled;
+    }
+
     /** The names of the known services that equal this name if letter case is ignored. */
     List<String> spellings(String namespace, String service) {
         PublishedServices visible = published.get(namespace);

@@ -100,6 +100,16 @@ public record ServiceViewDirectory(ServiceView view, Purpose purpose) implements
     }
 
     @Override
+    public List<ResolvedInstance> firstOnEachHost(String namespace) {
+        return Lists.transform(view.firstOnEachHost(namespace), LiveInstance::known);
+    }
+
+    @Override
+    public Set<String> troubled(String namespace) {
+        return view.troubled(namespace);
+    }
+
+    @Override
     public List<ResolvedInstance> withId(String namespace, String id) {
         return find(namespace, InstanceIndex.By.ID, id);
     }

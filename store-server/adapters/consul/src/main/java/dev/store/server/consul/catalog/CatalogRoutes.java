@@ -2,6 +2,7 @@ package dev.store.server.consul.catalog;
 
 import com.google.common.collect.Lists;
 import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.ReadOptions;
 import dev.store.server.consul.filter.ConsulFilter;
 import dev.store.server.consul.filter.FilterType;
 import dev.store.server.consul.model.CatalogNode;
@@ -13,6 +14,7 @@ import dev.store.server.consul.protocol.ConsulResponse;
 import dev.store.server.consul.request.BlockingQueries;
 import dev.store.server.consul.request.ConsulRequest;
 import dev.store.server.consul.request.ConsulRoutes;
+import dev.store.server.consul.request.LocalLockState;
 import dev.store.server.consul.request.ServiceReads;
 import dev.store.server.discovery.directory.Instances;
 import dev.store.server.kernel.admission.WorkClass;
@@ -41,11 +43,16 @@ public final class CatalogRoutes {
     /** A node can be named by a prefix of its id that is at least this long. */
     private static final int ID_PREFIX_MIN = 2;
 
-    private final InstanceListCache listCache = new InstanceListCache();
+    private final ListCache lists = new ListCache();
+
+    /** Reads the instances and nodes that a route needs. */
+    private interface Read {
+        CompletableFuture<ServiceReads.Result> of(ConsulRequest request, ReadOptions read);
+    }
 
     public void add(ConsulRoutes routes) {
-        routes.get("catalog/services", CatalogRoutes::names)
-                .get("catalog/nodes", CatalogRoutes::nodes)
+        routes.get("catalog/services", this::names)
+                .get("catalog/nodes", this::nodes)
                 .get(
                         "catalog/service/",
                         request -> service(request, "catalog", FilterType.ROW, ConsulInstanceJson::catalogService))
@@ -64,9 +71,9 @@ public final class CatalogRoutes {
                 .get(
                         "health/connect/",
                         request -> service(request, "health/connect", FilterType.HEALTH, ConsulInstanceJson::health))
-                .get("health/checks/", CatalogRoutes::checksOfService)
+                .get("health/checks/", this::checksOfService)
                 .get("health/node/", CatalogRoutes::checksOfNode)
-                .get("health/state/", CatalogRoutes::checksInState);
+                .get("health/state/", this::checksInState);
     }
 
     private CompletableFuture<ConsulResponse> service(
@@ -76,29 +83,25 @@ public final class CatalogRoutes {
         boolean connect = route.endsWith("/connect");
         boolean passing = route.startsWith("health") && request.params().isTrue("passing");
         List<String> tags = request.params().values("tag");
-        InstanceListCache.CacheKey cacheKey = new InstanceListCache.CacheKey(
-                route, request.namedDatacenter(), request.namespace(), service, passing, request.takesInventory());
-        BlockingQueries.Query query =
-                (read, known) -> ServiceReads.one(request, read, service).thenCompose(found -> {
-                    ConsulResponse response = list(
-                            found,
-                            known,
-                            () -> filter.select(
-                                    Lists.transform(
-                                            sorted(request, onWantedNodes(request, found)),
-                                            state -> new ConsulInstanceJson(state, request.datacenter())),
-                                    shown -> shown.hasTags(tags)
-                                            && (!passing || shown.isPassing())
-                                            && (!connect || shown.isConnectNative()),
-                                    render));
-                    return InstanceListCache.isCacheable(request, service)
-                            ? listCache.serializeAndCache(request, cacheKey, found, response)
-                            : response.completed();
-                });
-        return BlockingQueries.execute(
+        return ofService(
                 request,
-                ServiceReads.changesIgnoringCase(request, service),
-                listCache.cached(request, cacheKey, query));
+                service,
+                found -> filter.select(
+                        Lists.transform(
+                                sorted(request, onWantedNodes(request, found)),
+                                state -> new ConsulInstanceJson(state, request.datacenter())),
+                        shown -> shown.hasTags(tags)
+                                && (!passing || shown.isPassing())
+                                && (!connect || shown.isConnectNative()),
+                        render));
+    }
+
+    private CompletableFuture<ConsulResponse> ofService(
+            ConsulRequest request, String service, Function<ServiceReads.Result, Iterable<ObjectNode>> objects) {
+        BlockingQueries.Query query = (read, known) -> ServiceReads.one(request, read, service)
+                .thenApply(found -> list(found, known, () -> objects.apply(found)));
+        return BlockingQueries.execute(
+                request, ServiceReads.changesIgnoringCase(request, service), lists.ofService(request, service, query));
     }
 
     private static List<InstanceState> onWantedNodes(ConsulRequest request, ServiceReads.Result found) {
@@ -124,20 +127,34 @@ public final class CatalogRoutes {
                 .withIndex(found.index(known));
     }
 
-    private static CompletableFuture<ConsulResponse> all(
-            ConsulRequest request, BiFunction<ServiceReads.Result, Long, ConsulResponse> render) {
+    /** Responds with a list of the whole namespace. */
+    private CompletableFuture<ConsulResponse> all(
+            ConsulRequest request,
+            Read source,
+            boolean withOwnNode,
+            BiFunction<ServiceReads.Result, Long, ConsulResponse> render) {
+        BlockingQueries.Query query =
+                (read, known) -> source.of(request, read).thenApply(found -> render.apply(found, known));
+        return BlockingQueries.execute(
+                request, ServiceReads.changes(request), lists.ofCatalog(request, withOwnNode, query));
+    }
+
+    private static CompletableFuture<ConsulResponse> ofNode(
+            ConsulRequest request, Read source, BiFunction<ServiceReads.Result, Long, ConsulResponse> render) {
         return BlockingQueries.execute(
                 request,
                 ServiceReads.changes(request),
-                (read, known) -> ServiceReads.all(request, read).thenApply(found -> render.apply(found, known)));
+                (read, known) -> source.of(request, read).thenApply(found -> render.apply(found, known)));
     }
 
     /** The names of services, with the tags of their instances. */
-    private static CompletableFuture<ConsulResponse> names(ConsulRequest request) {
+    private CompletableFuture<ConsulResponse> names(ConsulRequest request) {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.ROW);
         boolean filtered = request.params().has("filter");
         return all(
                 request,
+                ServiceReads::all,
+                /* withOwnNode= */ false,
                 (found, known) -> ConsulResponse.json(found.estimatedBytes(), () -> {
                             List<InstanceState> instances = onWantedNodes(request, found);
                             if (filtered) {
@@ -172,10 +189,12 @@ public final class CatalogRoutes {
                 LazyLists.distinct(groups, node -> true, node -> CatalogOrder.of(request, node.name(), "")), wanted);
     }
 
-    private static CompletableFuture<ConsulResponse> nodes(ConsulRequest request) {
+    private CompletableFuture<ConsulResponse> nodes(ConsulRequest request) {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.NODE);
         return all(
                 request,
+                ServiceReads::nodes,
+                /* withOwnNode= */ true,
                 (found, known) -> list(
                         found,
                         known,
@@ -193,6 +212,17 @@ public final class CatalogRoutes {
                         state -> Instances.host(state.getInstance()).equalsIgnoreCase(node)));
     }
 
+    /** Reads the node with a name. If there is none, the name may be the start of any node's id. */
+    private static CompletableFuture<ServiceReads.Result> readNode(
+            ConsulRequest request, ReadOptions read, String name) {
+        return ServiceReads.onNode(request, read, name).thenCompose(found -> {
+            if (named(request, found, name).isPresent() || name.length() < ID_PREFIX_MIN) {
+                return CompletableFuture.completedFuture(found);
+            }
+            return ServiceReads.all(request, LocalLockState.LOCAL);
+        });
+    }
+
     private static @Nullable CatalogNode byNameOrId(ConsulRequest request, ServiceReads.Result found, String name) {
         CatalogNode named = named(request, found, name).orElse(null);
         if (named != null || name.length() < ID_PREFIX_MIN) {
@@ -206,8 +236,9 @@ public final class CatalogRoutes {
     private static CompletableFuture<ConsulResponse> node(ConsulRequest request, boolean list) {
         String name = request.name("node name");
         ConsulFilter filter = ConsulFilter.of(request, FilterType.SERVICE);
-        return all(
+        return ofNode(
                 request,
+                (_, read) -> readNode(request, read, name),
                 (found, known) -> ConsulResponse.json(found.estimatedBytes(), () -> {
                             CatalogNode node = byNameOrId(request, found, name);
                             if (node == null) {
@@ -249,24 +280,18 @@ public final class CatalogRoutes {
                 check -> CatalogOrder.of(request, check.path("Node").asString(), ConsulCheckJson.id(check)));
     }
 
-    private static CompletableFuture<ConsulResponse> checksOfService(ConsulRequest request) {
+    private CompletableFuture<ConsulResponse> checksOfService(ConsulRequest request) {
         String service = request.name("service name");
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
-        return BlockingQueries.execute(
-                request,
-                ServiceReads.changesIgnoringCase(request, service),
-                (read, known) -> ServiceReads.one(request, read, service)
-                        .thenApply(found -> list(
-                                found,
-                                known,
-                                () -> checks(request, List.of(), onWantedNodes(request, found), filter))));
+        return ofService(request, service, found -> checks(request, List.of(), onWantedNodes(request, found), filter));
     }
 
     private static CompletableFuture<ConsulResponse> checksOfNode(ConsulRequest request) {
         String name = request.name("node name");
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
-        return all(
+        return ofNode(
                 request,
+                (_, read) -> ServiceReads.onNode(request, read, name),
                 (found, known) -> list(
                         found,
                         known,
@@ -277,15 +302,18 @@ public final class CatalogRoutes {
                                 filter)));
     }
 
-    private static CompletableFuture<ConsulResponse> checksInState(ConsulRequest request) {
+    private CompletableFuture<ConsulResponse> checksInState(ConsulRequest request) {
         String status = request.name("check state");
         if (!STATES.contains(status)) {
             throw ConsulException.badRequest("Invalid state: " + ConsulJson.quoteForError(status)
                     + " (expected: any, passing, warning or critical)");
         }
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
+        boolean passing = status.equals("any") || status.equals("passing");
         return all(
                 request,
+                passing ? ServiceReads::all : ServiceReads::troubled,
+                /* withOwnNode= */ passing,
                 (found, known) -> list(
                         found,
                         known,

@@ -49,8 +49,8 @@ public record ConsulResponse(
     }
 
     /** A response with JSON that is already serialized. */
-    public static ConsulResponse serializedJson(HttpData json) {
-        return new ConsulResponse(200, null, whole(json), MediaType.JSON, 0, 0, Map.of());
+    public static ConsulResponse serializedJson(ListBody json) {
+        return new ConsulResponse(200, null, json, MediaType.JSON, 0, 0, Map.of());
     }
 
     public static ConsulResponse empty(int status) {

@@ -131,6 +131,11 @@ public final class ConsulBackend {
                 request, (permissions, caller) -> permissions.requireSome(AccessKind.ACCESS_KIND_SERVICES, namespace));
     }
 
+    /** Fails unless the caller has any permission, which is enough to list the members. */
+    public CompletableFuture<ConsulPermissions> requireAny(ConsulRequest request) {
+        return authorize(request, (permissions, _) -> permissions.requireAny());
+    }
+
     /** Fails unless the caller may perform the action on the service. */
     public CompletableFuture<ConsulPermissions> requireService(
             ConsulRequest request, AccessAction action, String service) {
@@ -181,6 +186,11 @@ public final class ConsulBackend {
     /** Completes with the revision of the service view, once the view is as fresh as the options require. */
     CompletableFuture<Long> awaitFresh(ConsulRequest request, ReadOptions read) {
         return request.onEventLoop(context.records().fresh(read));
+    }
+
+    /** This member's knowledge of the cluster. */
+    public ReplicaInfo replicaInfo() {
+        return context.replica().info();
     }
 
     LeaderContact leaderContact() {

@@ -1,5 +1,6 @@
 package dev.store.server.consul.request;
 
+import com.google.common.collect.Lists;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.Instance;
@@ -12,6 +13,8 @@ import dev.store.api.v1.WatchServicesRequest;
 import dev.store.api.v1.WatchServicesResponse;
 import dev.store.server.consul.model.ConsulInstanceJson;
 import dev.store.server.consul.model.ServiceDefinitionTranslator;
+import dev.store.server.discovery.directory.Instances;
+import dev.store.server.discovery.directory.ResolvedInstance;
 import dev.store.server.discovery.directory.ResolvedService;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.kernel.collections.ConcatenatedList;
@@ -27,7 +30,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads services for the Consul routes, and watches them for blocking queries. */
@@ -184,6 +189,84 @@ public final class ServiceReads {
         return request.backend()
                 .requireAllServices(request)
                 .thenCompose(permissions -> gather(request, read, permissions, null));
+    }
+
+    /** Reads only the revision of the last change in a namespace, for a caller that may read all of its services. */
+    public static CompletableFuture<Result> lastChange(ConsulRequest request, ReadOptions read) {
+        return request.backend()
+                .requireAllServices(request)
+                .thenCompose(permissions -> request.backend()
+                        .awaitFresh(request, read)
+                        .thenApply(revision -> {
+                            long index = revision(request, permissions.namespace());
+                            return new Result(List.of(), List.of(), index, Math.max(revision, index));
+                        }));
+    }
+
+    /** Like {@link #all}, but with only one node: its record and its instances, and the members. */
+    public static CompletableFuture<Result> onNode(ConsulRequest request, ReadOptions read, String node) {
+        return indexed(
+                request,
+                read,
+                (services, namespace) -> Lists.transform(services.onHost(namespace, node), ResolvedInstance::state),
+                (services, namespace) -> Stream.ofNullable(services.node(namespace, node))
+                        .map(ResolvedInstance::state)
+                        .toList());
+    }
+
+    /** Like {@link #all}, but with only enough instances to describe each node. */
+    public static CompletableFuture<Result> nodes(ConsulRequest request, ReadOptions read) {
+        return LargeHttpResponses.gather(
+                request.context(),
+                () -> lastChange(request, read)
+                        .thenApplyAsync(
+                                last -> indexed(
+                                        request,
+                                        last,
+                                        (services, namespace) -> Lists.transform(
+                                                services.firstOnEachHost(namespace), ResolvedInstance::state),
+                                        ServiceReads::nodeRecords),
+                                request.context().blockingTaskExecutor()));
+    }
+
+    /** Like {@link #all}, but only with the services and nodes that can have a check which is not passing. */
+    public static CompletableFuture<Result> troubled(ConsulRequest request, ReadOptions read) {
+        return indexed(
+                request,
+                read,
+                (services, namespace) -> ConsulBackend.find(
+                                services, namespace, 0, List.copyOf(services.troubled(namespace)), null)
+                        .instances(),
+                (services, namespace) -> services.troubled(namespace).contains(Instances.NODES)
+                        ? nodeRecords(services, namespace)
+                        : List.of());
+    }
+
+    private static List<InstanceState> nodeRecords(ServiceDirectory services, String namespace) {
+        ResolvedService nodes = services.nodes(namespace);
+        return nodes == null ? List.of() : nodes.instances();
+    }
+
+    /** Finds instances or the records of nodes in a namespace. */
+    private interface Lookup extends BiFunction<ServiceDirectory, String, List<InstanceState>> {}
+
+    private static CompletableFuture<Result> indexed(
+            ConsulRequest request, ReadOptions read, Lookup instances, Lookup nodes) {
+        return lastChange(request, read).thenApply(last -> indexed(request, last, instances, nodes));
+    }
+
+    private static Result indexed(ConsulRequest request, Result last, Lookup instances, Lookup nodes) {
+        ConsulBackend backend = request.backend();
+        String namespace = ConsulBackend.namespace(request);
+        Result found = new Result(
+                new ConcatenatedList<>(
+                        List.of(instances.apply(backend.services(), namespace), backend.members(namespace))),
+                nodes.apply(backend.services(), namespace),
+                last.index,
+                last.revision);
+        LargeHttpResponses.need(request.context(), found.estimatedBytes());
+        retain(request, found, 0);
+        return found;
     }
 
     /** The instances that match a predicate, which must select only those that the caller may read. */

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** Tests services through Consul's HTTP API. */
@@ -261,5 +263,36 @@ class ConsulServicesTest extends OneNode {
         Response refused = consul.get(path + URLEncoder.encode((large + " or ").repeat(50) + large, UTF_8));
         assertThat(refused.status()).isEqualTo(400);
         assertThat(refused.body()).contains("fewer or smaller regular expressions");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "catalog/nodes",
+                "catalog/services",
+                "catalog/service/NAME?tag=NAME",
+                "catalog/node/NAME",
+                "health/node/NAME",
+                "health/checks/NAME",
+                "health/service/NAME",
+                "health/state/any",
+                "health/state/critical"
+            })
+    void aListThatWasReadBeforeHasEachChange(String route) {
+        String path = route.replace("NAME", service);
+        assertThat(consul.get(path).body()).doesNotContain('"' + service + '"');
+
+        Response registered = consul.put("catalog/register", """
+                {"Node": "NAME", "Address": "10.0.0.9", "Service": {"Service": "NAME", "Tags": ["NAME"]},
+                 "Check": {"CheckID": "c", "Name": "c", "ServiceID": "NAME", "Status": "critical"}}""".replace("NAME", service));
+
+        assertThat(registered.status()).as(registered.body()).isEqualTo(200);
+        assertThat(consul.get(path).body())
+                .contains('"' + service + '"')
+                .isEqualTo(consul.get(path).body());
+
+        consul.put("catalog/deregister", "{\"Node\": \"" + service + "\"}");
+
+        assertThat(consul.get(path).body()).doesNotContain('"' + service + '"');
     }
 }

@@ -1,0 +1,50 @@
+package dev.store.server.kernel.http;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.linecorp.armeria.common.HttpData;
+import java.util.Iterator;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An LRU cache of encoded responses, which all callers share until their data changes. The route checks each caller's permission first.
+ * Thread-safe. It needs no lock against many builds of one response, because a large build needs a {@linkplain LargeHttpResponses permit},
+ * and a request that has waited for one starts again.
+ *
+ * @param <K> everything that selects and formats the response; its string form is taken as its size
+ */
+public final class ResponseCache<K> {
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 32;
+    private static final int ENTRY_BYTES = 500;
+
+    /** @param body null if the response is too large */
+    private record Entry(long version, @Nullable EncodedBody body) {}
+
+    private final Cache<K, Entry> entries = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(MAX_BYTES)
+            .weigher((K key, Entry entry) ->
+                    ENTRY_BYTES + 2 * key.toString().length() + (entry.body == null ? 0 : entry.body.sizeBytes()))
+            .build();
+
+    /** The response for a version of its data; null if it is not cached. */
+    public @Nullable EncodedBody find(K key, long version) {
+        Entry entry = entries.getIfPresent(key);
+        return entry != null && entry.version == version ? entry.body : null;
+    }
+
+    /**
+     * Encodes and caches a response. Returns null if it is too large even when compressed, so that it must be streamed.
+     *
+     * @param version it must have been read before the data, so that a change during the encoding invalidates the result
+     */
+    public @Nullable EncodedBody build(K key, long version, Supplier<Iterator<HttpData>> chunks) {
+        Entry entry = entries.getIfPresent(key);
+        if (entry == null || entry.version != version) {
+            entry = new Entry(version, EncodedBody.of(chunks.get(), MAX_BYTES / 4));
+            entries.put(key, entry);
+        }
+        return entry.body;
+    }
+}
