@@ -1,6 +1,7 @@
 package store
 
 import (
+	"context"
 	"errors"
 	"math/rand/v2"
 	"net"
@@ -17,6 +18,7 @@ const (
 	firstAvoidance   = 2 * time.Second // It doubles with each failed connection.
 	maxDoublings     = 4
 	maxDraws         = 16
+	probeTimeout     = time.Second
 	maxRefusals      = 10 // Each failed connection can take the caller's whole connection timeout.
 )
 
@@ -117,8 +119,15 @@ func (c candidates[T]) choose(now time.Duration, excluded func(*backend) bool) (
 	return newCandidates(rest, c.slowStart).pick()
 }
 
-// isUnsent reports whether a request has certainly not been sent, because no connection was made.
-func isUnsent(err error) bool {
-	failed, ok := errors.AsType[*net.OpError](err)
-	return ok && failed.Op == "dial"
+// isUnsent reports whether a request has failed because its instance accepts no connection. If the instance accepts one now,
+// the failed dial was another one, as after a redirect, and the request may have had its effect.
+func isUnsent(ctx context.Context, to Instance, err error) bool {
+	if failed, ok := errors.AsType[*net.OpError](err); !ok || failed.Op != "dial" {
+		return false
+	}
+	conn, err := (&net.Dialer{Timeout: probeTimeout}).DialContext(ctx, "tcp", to.HostPort())
+	if err == nil {
+		_ = conn.Close()
+	}
+	return err != nil
 }

@@ -15,9 +15,12 @@ import (
 
 // httpBackend counts its requests, and drops the connection of one for /reset.
 func (f *fixture) httpBackend(requests *atomic.Int32) int {
-	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if requests.Add(1); r.URL.Path == "/reset" {
 			panic(http.ErrAbortHandler)
+		}
+		if port := r.FormValue("redirect"); port != "" {
+			http.Redirect(w, r, "http://127.0.0.1:"+port, http.StatusSeeOther)
 		}
 	}))
 	f.Cleanup(server.Close)
@@ -82,8 +85,11 @@ func TestCallDoesNotRepeatRequestThatArrived(t *testing.T) {
 		port := f.httpBackend(&requests)
 		must(f.admin.Register(f.ctx, instance("a", port, 1), testTimeout))
 		must(f.admin.Register(f.ctx, instance("b", port, 1), testTimeout))
-		f.equal(must(f.admin.SubscribeService(f.ctx, "s")).Call(f.ctx, post(new([]string), "/reset")) != nil, true)
-		f.equal(requests.Load(), int32(1))
+		service := must(f.admin.SubscribeService(f.ctx, "s"))
+		for _, path := range []string{"/reset", fmt.Sprint("/?redirect=", f.deadPort())} {
+			f.equal(service.Call(f.ctx, post(new([]string), path)) != nil, true)
+			f.equal(requests.Swap(0), int32(1))
+		}
 	})
 }
 

@@ -91,7 +91,7 @@ func (s *Service) Call(ctx context.Context, request func(Instance) error) error 
 		if err = request(current.item); err == nil {
 			current.reachable()
 		}
-		if !isUnsent(err) || ctx.Err() != nil {
+		if !isUnsent(ctx, current.item, err) || ctx.Err() != nil {
 			break
 		}
 		current.unreachable()

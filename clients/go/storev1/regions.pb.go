@@ -514,7 +514,9 @@ type HomeProblem struct {
 	// What has happened, and what to do.
 	Text string `protobuf:"bytes,3,opt,name=text,proto3" json:"text,omitempty"`
 	// A former home has not confirmed the move, so it may still accept writes.
-	Unconfirmed   bool `protobuf:"varint,4,opt,name=unconfirmed,proto3" json:"unconfirmed,omitempty"`
+	Unconfirmed bool `protobuf:"varint,4,opt,name=unconfirmed,proto3" json:"unconfirmed,omitempty"`
+	// The former home that has not followed the move, or the present home of a group that is copied from a former one; otherwise empty.
+	Region        string `protobuf:"bytes,5,opt,name=region,proto3" json:"region,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -575,6 +577,13 @@ func (x *HomeProblem) GetUnconfirmed() bool {
 		return x.Unconfirmed
 	}
 	return false
+}
+
+func (x *HomeProblem) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
 }
 
 // The home of a group that has been detached. Every region that it concerns stores it, and merges it with those of its links.
@@ -2583,12 +2592,13 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"\rCopyingRegion\x12\x16\n" +
 	"\x06region\x18\x01 \x01(\tR\x06region\x12&\n" +
 	"\x0flast_contact_ms\x18\x02 \x01(\x03R\rlastContactMs\x120\n" +
-	"\aimports\x18\x03 \x03(\v2\x16.store.v1.RegionImportR\aimports\"w\n" +
+	"\aimports\x18\x03 \x03(\v2\x16.store.v1.RegionImportR\aimports\"\x8f\x01\n" +
 	"\vHomeProblem\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x12\n" +
 	"\x04text\x18\x03 \x01(\tR\x04text\x12 \n" +
-	"\vunconfirmed\x18\x04 \x01(\bR\vunconfirmed\"\xb7\x01\n" +
+	"\vunconfirmed\x18\x04 \x01(\bR\vunconfirmed\x12\x16\n" +
+	"\x06region\x18\x05 \x01(\tR\x06region\"\xb7\x01\n" +
 	"\tGroupHome\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x14\n" +
 	"\x05group\x18\x02 \x01(\tR\x05group\x12\x12\n" +

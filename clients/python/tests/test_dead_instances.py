@@ -17,7 +17,11 @@ from support import LONG, eventually
 class Handler(BaseHTTPRequestHandler):
     def do_GET(self):
         self.server.requests += 1
-        if self.path != "/reset":
+        if self.path.startswith("/redirect/"):
+            self.send_response(303)
+            self.send_header("Location", f"http://127.0.0.1:{self.path.removeprefix('/redirect/')}/")
+            self.end_headers()
+        elif self.path != "/reset":
             self.send_response(204)
             self.end_headers()
 
@@ -109,6 +113,14 @@ def test_a_request_that_has_arrived_is_not_repeated_even_while_a_refusal_is_hand
         with pytest.raises(ValueError, match=r"^$"):
             instances.call(fail)
     assert server.requests == 2
+
+
+def test_a_request_is_not_repeated_if_the_target_of_its_redirect_refuses(admin, server, dead_port):
+    register(admin, "a", server.server_port)
+    register(admin, "b", server.server_port)
+    with pytest.raises(URLError, match="refused"):
+        admin.client.instances("s").call(get([], f"/redirect/{dead_port}"))
+    assert server.requests == 1
 
 
 def test_asyncio_calls_move_on_too(admin, server, dead_port):

@@ -1,5 +1,6 @@
 """What a caller learns about instances: which are new, and which cannot be reached."""
 
+import contextlib
 import errno
 import itertools
 import random
@@ -20,6 +21,7 @@ _MAX_DOUBLINGS = 4
 _DRAWS = 16
 # Each failed connection can take the caller's whole connection timeout.
 _MAX_REFUSALS = 10
+_PROBE_SECONDS = 1.0
 # The errors of urllib3, requests, HTTPX and aiohttp for a connection that was not made. They need not be installed.
 _CONNECT_ERRORS = frozenset(
     (
@@ -103,17 +105,18 @@ class Attempts:
         self._current.backend.reachable()
         return result
 
-    def move_on(self, error: Exception) -> bool:
-        """Returns whether there is another attempt after an error."""
-        if not self._is_unsent(error):
-            return False
+    def move_on(self) -> bool:
+        """Returns whether there is another attempt after a failed connection. It may block for a second."""
+        with contextlib.suppress(OSError):
+            socket.create_connection((self.instance.address, self.instance.port), _PROBE_SECONDS).close()
+            return False  # The connection was another one, as after a redirect, so the request may have arrived.
         self._current.backend.unreachable()
         self._refused.add(self._current.backend)
         other = self._candidates.pick(self._chance, self._refused) if len(self._refused) < _MAX_REFUSALS else None
         self._current = other or self._current
         return other is not None
 
-    def _is_unsent(self, error: BaseException) -> bool:
+    def is_failed_connection(self, error: BaseException) -> bool:
         """The outermost error that names a cause decides. One that was being handled before the call is not its own."""
         seen: list[BaseException | None] = [None, self._handled]
         cause: BaseException | None = error

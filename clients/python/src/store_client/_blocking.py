@@ -78,7 +78,7 @@ class Instances(_base.BaseInstances, Updates[tuple[Instance, ...]]):
             try:
                 return attempts.succeeded(work(attempts.instance))
             except Exception as error:
-                if not attempts.move_on(error):
+                if not (attempts.is_failed_connection(error) and attempts.move_on()):
                     raise
 
 

@@ -87,7 +87,7 @@ class Instances(_base.BaseInstances, Updates[tuple[Instance, ...]]):
             try:
                 return attempts.succeeded(await work(attempts.instance))
             except Exception as error:
-                if not attempts.move_on(error):
+                if not (attempts.is_failed_connection(error) and await asyncio.to_thread(attempts.move_on)):
                     raise
 
 

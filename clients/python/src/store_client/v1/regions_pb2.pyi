@@ -217,6 +217,7 @@ class HomeProblem(_message.Message):
     GROUP_FIELD_NUMBER: _builtins.int
     TEXT_FIELD_NUMBER: _builtins.int
     UNCONFIRMED_FIELD_NUMBER: _builtins.int
+    REGION_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Both are empty for a problem of a link."""
     group: _builtins.str
@@ -224,6 +225,8 @@ class HomeProblem(_message.Message):
     """What has happened, and what to do."""
     unconfirmed: _builtins.bool
     """A former home has not confirmed the move, so it may still accept writes."""
+    region: _builtins.str
+    """The former home that has not followed the move, or the present home of a group that is copied from a former one; otherwise empty."""
     def __init__(
         self,
         *,
@@ -231,10 +234,11 @@ class HomeProblem(_message.Message):
         group: _builtins.str = ...,
         text: _builtins.str = ...,
         unconfirmed: _builtins.bool = ...,
+        region: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["group", b"group", "namespace", b"namespace", "text", b"text", "unconfirmed", b"unconfirmed"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["group", b"group", "namespace", b"namespace", "region", b"region", "text", b"text", "unconfirmed", b"unconfirmed"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** A proxy in front of a loopback port whose connections can hang or lose data without being closed. */
@@ -22,6 +23,7 @@ public final class TcpProxy implements AutoCloseable {
     private volatile boolean refuses;
     private volatile long replyBytes = Long.MAX_VALUE;
     private volatile boolean refuseLinks;
+    private volatile long nanosPerByte;
     private boolean hangs;
 
     private static final class Connection {
@@ -122,6 +124,11 @@ public final class TcpProxy implements AutoCloseable {
         replyBytes = bytes;
     }
 
+    /** Carries at most this many bytes per second on each connection, in each direction. */
+    public void limitBandwidth(long bytes) {
+        nanosPerByte = 1_000_000_000 / bytes;
+    }
+
     /** Closes the current connections. New connections work. */
     public void drop() {
         for (Connection connection : connections) {
@@ -194,6 +201,7 @@ public final class TcpProxy implements AutoCloseable {
                 }
                 if (!(requests ? connection.dropRequests : connection.dropReplies)) {
                     to.getOutputStream().write(buffer, 0, count);
+                    TimeUnit.NANOSECONDS.sleep(count * nanosPerByte);
                 }
             }
         } catch (IOException e) {

@@ -9,9 +9,6 @@ import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.OperationId;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ResponseHeader;
-import io.grpc.CallOptions;
-import io.grpc.ClientStreamTracer;
-import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -204,6 +201,11 @@ public final class Calls {
         default void leave() {
             cancel();
         }
+
+        /** The time since any bytes arrived on its connection, also those of other calls and of incomplete messages. */
+        default long silentNanos() {
+            return 0;
+        }
     }
 
     /** Opens a stream to the preferred member. The stream has no deadline. */
@@ -227,31 +229,6 @@ public final class Calls {
                 .toList());
         tried.add(endpoint.address());
         return streamAt(endpoint, method, listener);
-    }
-
-    /** Like {@link #stream}, and runs an action whenever bytes arrive, also those of a message that is not complete yet. */
-    public <Q, R> Stream<Q> streamWithProgress(
-            MethodDescriptor<Q, R> method, StreamListener<R> listener, Runnable onBytes) {
-        ClientStreamTracer.Factory tracer = new ClientStreamTracer.Factory() {
-            @Override
-            public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
-                return new ClientStreamTracer() {
-                    @Override
-                    public void inboundWireSize(long bytes) {
-                        if (bytes > 0) {
-                            onBytes.run();
-                        }
-                    }
-                };
-            }
-        };
-        OpenStream<Q, R> stream = new OpenStream<>(
-                scope.context.endpoints().pickOther(List.of()),
-                method,
-                listener,
-                CallOptions.DEFAULT.withStreamTracerFactory(tracer));
-        stream.open();
-        return stream;
     }
 
     /** How much longer a caller with this limit waits for the preferred member after an {@link Outage}; 0 if it does not. */

@@ -3,6 +3,7 @@ package dev.store.api.client;
 import dev.store.api.tls.TlsFiles;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
 import io.grpc.ConnectivityState;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
@@ -41,6 +42,23 @@ final class Connection extends ManagedChannel {
     private final long openedNanos = System.nanoTime();
     private final Set<Consumer<Move>> streams = ConcurrentHashMap.newKeySet();
     private volatile @Nullable Move retired;
+
+    /** A long message on a slow network delays every other response, and its bytes show that the member is alive. */
+    private final ClientStreamTracer.Factory progress = new ClientStreamTracer.Factory() {
+        private final ClientStreamTracer tracer = new ClientStreamTracer() {
+            @Override
+            public void inboundWireSize(long bytes) {
+                if (bytes > 0) {
+                    watchdog.heard();
+                }
+            }
+        };
+
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return tracer;
+        }
+    };
 
     Connection(Endpoint endpoint, ManagedChannel channel, @Nullable TlsFiles tls, Timer timer) {
         this.endpoint = endpoint;
@@ -110,7 +128,7 @@ final class Connection extends ManagedChannel {
 
     @Override
     public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
-        return new SimpleForwardingClientCall<>(channel.newCall(method, options)) {
+        return new SimpleForwardingClientCall<>(channel.newCall(method, options.withStreamTracerFactory(progress))) {
             @Override
             public void start(Listener<R> listener, Metadata headers) {
                 super.start(new Responses<>(listener), headers);

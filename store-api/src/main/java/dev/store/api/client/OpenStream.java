@@ -41,14 +41,10 @@ final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Str
     private Runnable unregister = () -> {};
 
     OpenStream(Endpoint endpoint, MethodDescriptor<Q, R> method, Calls.StreamListener<R> listener) {
-        this(endpoint, method, listener, CallOptions.DEFAULT);
-    }
 
-    OpenStream(
-            Endpoint endpoint, MethodDescriptor<Q, R> method, Calls.StreamListener<R> listener, CallOptions options) {
         this.endpoint = endpoint;
         this.channel = endpoint.channel();
-        this.call = channel.newCall(method, options);
+        this.call = channel.newCall(method, CallOptions.DEFAULT);
         this.listener = listener;
         this.movable = method.getType() != MethodDescriptor.MethodType.UNARY;
     }
@@ -120,6 +116,11 @@ final class OpenStream<Q, R> extends ClientCall.Listener<R> implements Calls.Str
         endpoint.failed(ErrorCode.DEADLINE_EXCEEDED, channel);
         canceled = true;
         end("no response", new StoreException(ErrorCode.DEADLINE_EXCEEDED, endpoint.address() + " did not respond"));
+    }
+
+    @Override
+    public long silentNanos() {
+        return channel.watchdog().silentNanos();
     }
 
     private void end(String why, @Nullable StoreException cause) {

@@ -70,6 +70,11 @@ final class Watchdog {
         heardNanos = System.nanoTime();
     }
 
+    /** The time since anything arrived on the connection. */
+    long silentNanos() {
+        return System.nanoTime() - heardNanos;
+    }
+
     /**
      * Watches the connection until the wait is ended.
      *

@@ -70,6 +70,11 @@ final class Backend {
         }
     }
 
+    void reached(long nowNanos) {
+        startedNanos = avoided(nowNanos) ? nowNanos : startedNanos;
+        failedConnections = 0;
+    }
+
     boolean avoided(long nowNanos) {
         return failedConnections > 0 && startedNanos - nowNanos > 0;
     }

@@ -225,6 +225,12 @@ final class BackendSet {
         chosen = false;
     }
 
+    /** Ends the avoidance of an instance that has accepted a connection. */
+    synchronized void reached(Backend backend) {
+        backend.reached(options.nanoClock().getAsLong());
+        chosen = false;
+    }
+
     /** Records the outcome of a call. */
     synchronized void end(Backend backend, boolean success, long latencyNanos) {
         long now = options.nanoClock().getAsLong();

@@ -55,6 +55,11 @@ final class RetryRule {
         return on.contains(String.valueOf(status)) || on.contains(status / 100 + "xx");
     }
 
+    /** Whether a request is retried that may have arrived, and got no response. */
+    boolean shouldRetryBroken() {
+        return on.contains(RESET);
+    }
+
     /** Whether this exception is retried. */
     boolean shouldRetry(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
@@ -73,7 +78,7 @@ final class RetryRule {
         return false;
     }
 
-    /** Whether a request has certainly not been sent, because no connection was made. */
+    /** Whether the failure is that of a connection which was not made. */
     static boolean isUnsent(Throwable failure) {
         // A status is the answer of a server, or the failure of a call to another one.
         return Throwables.getCausalChain(failure).stream()

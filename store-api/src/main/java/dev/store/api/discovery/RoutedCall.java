@@ -3,6 +3,9 @@ package dev.store.api.discovery;
 import dev.store.api.Internal;
 import dev.store.api.v1.TrafficBreaker;
 import dev.store.api.v1.TrafficRules;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -19,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class RoutedCall implements AutoCloseable {
     /** Each failed connection can take the caller's whole connection timeout. */
     private static final int MAX_REFUSALS = 10;
+
+    private static final int PROBE_MILLIS = 1_000;
 
     /** Chooses the instances. */
     interface Picker {
@@ -74,10 +79,14 @@ public final class RoutedCall implements AutoCloseable {
         return byPolicy(retry.shouldRetry(status));
     }
 
-    /** The pause before another attempt after a failure; empty if the failure is final. */
+    /** The pause before another attempt after a failure; empty if the failure is final. It may block for a second. */
     public Optional<Duration> retryAfter(Throwable failure) {
         ServiceBalancer.Pick pick = last;
         if (pick != null && RetryRule.isUnsent(failure)) {
+            if (acceptsConnections(pick.instance())) {
+                pick.place().reached(pick.backend());
+                return byPolicy(retry.shouldRetryBroken());
+            }
             refused.add(pick.backend());
             if (refused.size() < MAX_REFUSALS
                     && hasTime(0)
@@ -86,6 +95,19 @@ public final class RoutedCall implements AutoCloseable {
             }
         }
         return byPolicy(retry.shouldRetry(failure));
+    }
+
+    /** If so, the failed connection was another one, for example after a redirect, and the request may have had its effect. */
+    private static boolean acceptsConnections(ServiceInstance instance) {
+        if (!instance.hasPort("")) {
+            return false;
+        }
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(instance.address(), instance.port()), PROBE_MILLIS);
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     private Optional<Duration> byPolicy(boolean retried) {

@@ -174,13 +174,15 @@ public final class ServiceBalancer implements LiveResource, AutoCloseable {
 
     /**
      * Chooses an instance, calls it on this thread, and records the outcome. If the exception shows that no connection was made,
-     * the call goes to another instance. Other failures are retried if the service's traffic policy says so.
+     * the call goes to another instance. Other failures are retried if the service's traffic policy says so for a POST.
      *
      * @return the call's result
      * @throws Exception the call's exception, which counts as a failure of the instance; or as for {@link #pick()}
      */
     public <T> T call(ServiceCall<T> call) throws Exception {
-        return call(DescribedCall.UNKNOWN, attempt -> call.to(attempt.instance()));
+        try (RoutedCall routed = begin(DescribedCall.UNKNOWN, "", "POST")) {
+            return routed.make(attempt -> call.to(attempt.instance()));
+        }
     }
 
     /**
@@ -199,13 +201,18 @@ public final class ServiceBalancer implements LiveResource, AutoCloseable {
     /** Begins a call whose attempts an integration makes itself. It fails like {@link #pick()}. */
     @Internal
     public RoutedCall begin(DescribedCall described, String key) {
+        return begin(described, key, described.method());
+    }
+
+    /** @param method decides which failures are retried by default */
+    private RoutedCall begin(DescribedCall described, String key, String method) {
         View known = known();
         CallRouter.RoutingDecision decision = known.router.of(described);
         String hashed = keyOf(known, described, key);
         begin(known);
         return new RoutedCall(
                 decision.rules(),
-                described.method(),
+                method,
                 known.router.policy().getBreaker(),
                 inFlight,
                 options.nanoClock(),

@@ -18,6 +18,8 @@ import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficValueMatch;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -275,5 +277,34 @@ class TrafficPolicyBalancerTest {
                 }))
                 .isSameAs(failure);
         return ports;
+    }
+
+    @Test
+    void aCallWithoutADescriptionIsNotRepeatedByDefaultAfterItsConnectionBroke() {
+        ServiceBalancer payments = follow(subsets()
+                .setRules(TrafficRules.newBuilder()
+                        .setRetry(TrafficRetry.newBuilder().setAttempts(3))));
+        List<Integer> ports = new ArrayList<>();
+
+        assertThatThrownBy(() -> payments.call(instance -> {
+                    ports.add(instance.port());
+                    throw new SocketException("Connection reset");
+                }))
+                .isInstanceOf(SocketException.class);
+        assertThat(ports).hasSize(1);
+    }
+
+    @Test
+    void aPostIsNotRepeatedIfTheRefusedConnectionWasNotToItsInstance() throws IOException {
+        try (ServerSocket alive = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            member.with("payments", "3", alive.getLocalPort());
+            ServiceBalancer payments = follow(subsets()
+                    .addSubsets(TrafficSubset.newBuilder().setName("v3").setVersion("3"))
+                    .addRoutes(TrafficRoute.newBuilder().addTargets(target("v3", 100)))
+                    .setRules(TrafficRules.newBuilder()
+                            .setRetry(TrafficRetry.newBuilder().setAttempts(3))));
+
+            assertThat(portsTried(payments, "POST", new ConnectException())).containsExactly(alive.getLocalPort());
+        }
     }
 }

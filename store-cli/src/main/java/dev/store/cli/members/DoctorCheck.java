@@ -25,7 +25,7 @@ enum DoctorCheck {
             "Once you need no rollback, remove cluster.max-feature-level and restart the members one at a time."),
     REGIONS(
             "^the (copy from region|link to|cluster has links)",
-            "Correct a link's files on the member that reports them. For a copy, see `store region status`, and docs/operations/regions.md."),
+            "See `store region status` and docs/operations/regions.md. Correct a link's files on the member that reports them, if one does."),
     STORED_DATA(
             "would be refused now",
             "Correct the entry or add the consent before you publish or export it again."

@@ -86,8 +86,15 @@ final class RegionDetach extends LinkCommand {
         problems(status).forEach(problem -> detachable.add(problem.getGroup()));
         requireImported(selection.getGroupsList(), detachable);
         requireImported(selection.getServicesList(), present.getSelection().getServicesList());
-        if (selection.getGroupsCount() > 0) {
-            sayGroups(selection.getGroupsList(), present);
+        List<String> gained = new ArrayList<>(selection.getGroupsList());
+        for (HomeProblem problem : problems(status).toList()) {
+            if (isCopyOfFormerHome(problem, present, status) && !split && gained.remove(problem.getGroup())) {
+                say("stop copying " + problem.getGroup() + "; it stays read-only, because its home is region "
+                        + problem.getRegion());
+            }
+        }
+        if (!gained.isEmpty()) {
+            sayGroups(gained, present);
         }
         if (selection.getServicesCount() > 0) {
             say("delete the copies of " + String.join(", ", selection.getServicesList())
@@ -129,6 +136,12 @@ final class RegionDetach extends LinkCommand {
     private Stream<HomeProblem> problems(RegionStatusResponse status) {
         return status.getHomeProblemsList().stream()
                 .filter(one -> one.getNamespace().equals(namedNamespace()));
+    }
+
+    private static boolean isCopyOfFormerHome(HomeProblem problem, RegionImport present, RegionStatusResponse status) {
+        return present.getSelection().getGroupsList().contains(problem.getGroup())
+                && !problem.getRegion().isEmpty()
+                && !problem.getRegion().equals(status.getRegion());
     }
 
     private void sayGroups(List<String> groups, RegionImport present) throws IOException {

@@ -1,6 +1,8 @@
 package dev.store.cli.regions;
 
 import dev.store.api.v1.FailoverStatus;
+import dev.store.api.v1.HomeProblem;
+import dev.store.api.v1.RegionStatusResponse;
 import dev.store.api.v1.RegionsGrpc;
 import dev.store.api.v1.RemoveLinkRequest;
 import dev.store.cli.call.BlockingClient;
@@ -23,7 +25,7 @@ final class RegionRemove extends LinkCommand {
     @Option(
             names = {"-y", "--yes"},
             order = 1,
-            description = "Do not ask if services can fail over to the region.")
+            description = "Do not ask if services can fail over to the region, or a detach is unconfirmed.")
     boolean yes;
 
     @Option(names = "--dry-run", order = 2, description = "Only show how many services would lose a failover target.")
@@ -41,10 +43,19 @@ final class RegionRemove extends LinkCommand {
         var _ = client.unary(
                 RegionsGrpc.getRemoveLinkMethod(),
                 request.toBuilder().setDryRun(true).build());
-        List<FailoverStatus> users = RegionStatus.query(client).getFailoversList().stream()
+        RegionStatusResponse status = RegionStatus.query(client);
+        List<HomeProblem> unconfirmed = status.getHomeProblemsList().stream()
+                .filter(problem ->
+                        problem.getUnconfirmed() && problem.getRegion().equals(region))
+                .toList();
+        for (HomeProblem problem : unconfirmed) {
+            say(region + " has not confirmed the detach of group " + problem.getGroup() + " of namespace "
+                    + problem.getNamespace() + "; if it returns, both regions accept writes, and neither reports that");
+        }
+        List<FailoverStatus> users = status.getFailoversList().stream()
                 .filter(service -> service.getTargetsList().contains(region))
                 .toList();
-        if (dryRun || !users.isEmpty()) {
+        if (dryRun || !users.isEmpty() || !unconfirmed.isEmpty()) {
             long active = users.stream()
                     .filter(service -> service.getActive().getTarget().equals(region)
                             || service.getActive().getSubsetsList().stream()

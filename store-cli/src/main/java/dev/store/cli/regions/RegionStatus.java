@@ -26,7 +26,7 @@ import picocli.CommandLine.Command;
         header = "Show the links, the age of each copy, and the services that fail over.",
         description =
                 "A copy has every write that its source acknowledged more than AGE ago. The exit code is 1 if a copy is"
-                        + " not fresh or paused, a group's home has moved and is not reconciled, or a subset that gets calls has no instance.")
+                        + " not fresh or paused, a group's home has moved and is not reconciled, a subset that gets calls has no instance, or an evacuation is incomplete.")
 public final class RegionStatus extends CallCommand {
 
     RegionStatus(Context context) {
@@ -46,7 +46,8 @@ public final class RegionStatus extends CallCommand {
                                 .allMatch(RegionText::isWell)
                         && status.getHomeProblemsList().stream()
                                 .allMatch(one -> one.getGroup().isEmpty())
-                        && status.getFailoversList().stream().allMatch(one -> one.getUnservedSubsetsCount() == 0)
+                        && status.getFailoversList().stream()
+                                .allMatch(one -> one.getUnservedSubsetsCount() == 0 && !one.getNotEvacuated())
                 ? ExitCode.OK
                 : ExitCode.NO;
     }

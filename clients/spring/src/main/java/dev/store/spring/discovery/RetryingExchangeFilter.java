@@ -9,6 +9,7 @@ import org.springframework.web.reactive.function.client.ClientRequest;
 import org.springframework.web.reactive.function.client.ClientResponse;
 import org.springframework.web.reactive.function.client.ExchangeFunction;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Schedulers;
 import reactor.util.retry.Retry;
 
 /** Makes the {@link Attempts} of a {@code WebClient}. */
@@ -32,10 +33,14 @@ final class RetryingExchangeFilter extends ReactorLoadBalancerExchangeFilterFunc
                         attempts,
                         Mono.defer(() -> new ReactorLoadBalancerExchangeFilterFunction(attempts, transformers)
                                         .filter(request, next))
-                                .retryWhen(Retry.from(failures ->
-                                        failures.concatMap(signal -> attempts.retryAfter(signal.failure())
-                                                .map(Mono::delay)
-                                                .orElseGet(() -> Mono.error(signal.failure())))))));
+                                .retryWhen(Retry.from(
+                                        failures -> failures.concatMap(signal -> pause(attempts, signal.failure()))))));
+    }
+
+    /** The decision can block. */
+    private static Mono<Long> pause(Attempts attempts, Throwable failure) {
+        return Mono.defer(() -> attempts.retryAfter(failure).map(Mono::delay).orElseGet(() -> Mono.error(failure)))
+                .subscribeOn(Schedulers.boundedElastic());
     }
 
     private static Mono<ClientResponse> respond(Attempts attempts, Mono<ClientResponse> attempt) {

@@ -50,7 +50,9 @@ record HomeProblems(RegionView regions, Map<String, StoreException> failures) {
         if (source.isPresent()) {
             return source.stream()
                     .filter(region -> GroupHomes.excludes(home, region))
-                    .map(region -> problem(home, outdatedSource(home, region)).build());
+                    .map(region -> problem(home, outdatedSource(home, region))
+                            .setRegion(home.getHome())
+                            .build());
         } else if (GroupHomes.excludes(home, regions.own())) {
             return Stream.of(problem(home, GroupHomes.refusal(home)).build());
         }
@@ -88,6 +90,7 @@ record HomeProblems(RegionView regions, Map<String, StoreException> failures) {
                 + GroupHomes.command("import", region, home, " --replace") + " here";
         return Stream.of(problem(home, text)
                 .setUnconfirmed(state == State.STATE_UNCONFIRMED)
+                .setRegion(region)
                 .build());
     }
 

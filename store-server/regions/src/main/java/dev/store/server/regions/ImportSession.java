@@ -1,6 +1,5 @@
 package dev.store.server.regions;
 
-import com.google.common.collect.Lists;
 import dev.store.api.client.Calls;
 import dev.store.api.client.ResumingStream;
 import dev.store.api.client.RetryTable;
@@ -18,8 +17,6 @@ import dev.store.server.discovery.regions.ImportFence;
 import dev.store.server.regions.copy.CopiedData;
 import dev.store.server.regions.copy.WentBack;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -44,6 +41,11 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
     /** A source that sends nothing for this long is left for another member. */
     private static final long SILENCE_NANOS = Duration.ofSeconds(12).toNanos();
 
+    /** Nothing arrives while a request is on its way, so requests start short, and grow only while they are answered this quickly. */
+    private static final long QUICK_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private static final int MIN_KNOWN_PER_REQUEST = 50;
+
     private static final Duration REFUSED_DELAY = Duration.ofSeconds(2);
 
     private final RegionLink link;
@@ -55,10 +57,11 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
 
     private Calls.@Nullable Stream<RegionExportRequest> stream;
     private CopiedData.@Nullable Importer importer;
-    private Iterator<List<KnownCopy>> known = Collections.emptyIterator();
+    /** The part of the copy that the source has not been told about. */
+    private List<KnownCopy> known = List.of();
 
-    /** When the last request was sent, or later bytes of its response arrived. gRPC sets it on its own thread. */
-    private volatile long heardNanos;
+    private int knownPerRequest;
+    private long askedNanos;
 
     private long roundNanos;
     private long seenRevision;
@@ -101,7 +104,7 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
     /** Call it about once a second, from any thread. */
     void tick() {
         loop.execute(() -> {
-            if (stream != null && System.nanoTime() - heardNanos > SILENCE_NANOS) {
+            if (stream != null && Math.min(System.nanoTime() - askedNanos, stream.silentNanos()) > SILENCE_NANOS) {
                 stream.leave();
                 stream = null;
             }
@@ -112,9 +115,9 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
     @Override
     public Calls.Stream<RegionExportRequest> open(Calls.StreamListener<RegionExportResponse> listener) {
         importer = importer != null && importer.outlastsStream() ? importer : data.importer(fence);
-        known = Lists.partition(importer.known(), Exports.KNOWN_PER_REQUEST).iterator();
-        Calls.Stream<RegionExportRequest> opened = source.streamWithProgress(
-                RegionsGrpc.getExportMethod(), listener, () -> heardNanos = System.nanoTime());
+        known = importer.known();
+        knownPerRequest = 0;
+        Calls.Stream<RegionExportRequest> opened = source.stream(RegionsGrpc.getExportMethod(), listener);
         stream = opened;
         ask(true);
         return opened;
@@ -122,7 +125,13 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
 
     private void ask(boolean beginsRound) {
         long now = System.nanoTime();
-        heardNanos = now;
+        knownPerRequest = Math.clamp(
+                now - askedNanos < QUICK_NANOS ? 4L * knownPerRequest : knownPerRequest / 2,
+                MIN_KNOWN_PER_REQUEST,
+                Exports.KNOWN_PER_REQUEST);
+        askedNanos = now;
+        List<KnownCopy> told = known.subList(0, Math.min(known.size(), knownPerRequest));
+        known = told.size() == known.size() ? List.of() : known.subList(told.size(), known.size());
         roundNanos = beginsRound ? now : roundNanos;
         RegionExportRequest.Builder request = RegionExportRequest.newBuilder()
                 .setNamespace(fence.id().namespace())
@@ -132,9 +141,9 @@ final class ImportSession implements ResumingStream.Owner<RegionExportRequest, R
                 .setSeenRevision(seenRevision)
                 .setCopyRegion(fence.ownRegion())
                 .putAllReleases(Objects.requireNonNull(importer).takeReports())
-                .addAllKnown(known.hasNext() ? known.next() : List.of());
+                .addAllKnown(told);
         if (stream != null) {
-            stream.send(request.setMoreKnown(known.hasNext()).build());
+            stream.send(request.setMoreKnown(!known.isEmpty()).build());
         }
     }
 

@@ -137,7 +137,8 @@ final class Imports implements AutoCloseable {
                 sessions.remove(key);
             }
         });
-        exchanges.keySet().retainAll(links);
+        Set.copyOf(Sets.difference(exchanges.keySet(), links))
+                .forEach(link -> Objects.requireNonNull(exchanges.remove(link)).close());
         Set.copyOf(Sets.difference(clients.keySet(), links))
                 .forEach(link -> Objects.requireNonNull(clients.remove(link)).close());
         // A member that has lost the leadership knows nothing of later proofs.
@@ -149,8 +150,8 @@ final class Imports implements AutoCloseable {
                 .forEach(key -> start(key, !known.contains(key), now));
         for (SourceClients.Source link : links) {
             exchanges
-                    .computeIfAbsent(link, _ -> new LinkExchange(context, link.link()))
-                    .tick(() -> clients.computeIfAbsent(link, sources::open));
+                    .computeIfAbsent(link, _ -> new LinkExchange(context, link.link(), () -> sources.open(link)))
+                    .tick();
         }
         if (++runs % RUNS_PER_TICK == 0) {
             sessions.values().forEach(one -> one.session.tick());
@@ -205,5 +206,6 @@ final class Imports implements AutoCloseable {
         sessions.values().forEach(one -> one.session.close());
         threads.shutdownNow();
         clients.values().forEach(StoreClient::close);
+        exchanges.values().forEach(LinkExchange::close);
     }
 }

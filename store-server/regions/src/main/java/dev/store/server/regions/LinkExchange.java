@@ -11,6 +11,7 @@ import dev.store.api.v1.RegionLink;
 import dev.store.api.v1.RegionsGrpc;
 import dev.store.server.discovery.regions.GroupHomes;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -19,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Calls {@code Regions.Exchange} over one link while this member leads. It does so whether or not anything is imported, because a former
- * home may learn of a detach in either direction. One call is in flight at a time.
+ * home may learn of a detach in either direction. One call is in flight at a time. It has a connection of its own, because it would time out behind a large copy on a slow network.
  */
-final class LinkExchange {
+final class LinkExchange implements AutoCloseable {
     private static final long PERIOD_NANOS = Duration.ofSeconds(2).toNanos();
 
     /** The source audits each denial. */
@@ -29,16 +30,19 @@ final class LinkExchange {
 
     private final RegionContext context;
     private final RegionLink link;
+    private final Supplier<StoreClient> connect;
 
-    // Only one run of the imports' job at a time uses these.
+    // Guarded by this.
     private CompletableFuture<?> call = CompletableFuture.completedFuture(true);
+    private @Nullable StoreClient source;
     private @Nullable Set<GroupHome> sent;
     private long sentNanos;
 
     private volatile @Nullable StoreException failure;
 
-    LinkExchange(RegionContext context, RegionLink link) {
+    LinkExchange(RegionContext context, RegionLink link, Supplier<StoreClient> connect) {
         this.context = context;
+        this.connect = connect;
         this.link = link;
     }
 
@@ -49,7 +53,7 @@ final class LinkExchange {
     }
 
     /** Starts a call if the period has passed, or a home has changed. */
-    void tick(Supplier<StoreClient> source) {
+    synchronized void tick() {
         Set<GroupHome> homes = context.regions().moved().stream()
                 .filter(home -> GroupHomes.names(home, link.getRegion()))
                 .collect(Collectors.toSet());
@@ -59,12 +63,23 @@ final class LinkExchange {
             sent = homes;
             sentNanos = System.nanoTime();
             call = CompletableFuture.completedFuture(homes)
-                    .thenCompose(_ -> source.get()
-                            .calls()
+                    .thenCompose(_ -> source().calls()
                             .repeatable(
                                     RegionsGrpc.getExchangeMethod(), request(homes), RegionExchangeResponse::getHeader))
                     .thenCompose(this::merge)
                     .whenComplete((_, error) -> failure = error == null ? null : GrpcErrors.fromGrpc(error));
+        }
+    }
+
+    private StoreClient source() {
+        source = Objects.requireNonNullElseGet(source, connect);
+        return source;
+    }
+
+    @Override
+    public synchronized void close() {
+        if (source != null) {
+            source.close();
         }
     }
 

@@ -105,7 +105,8 @@ record SourceClients(Optional<Path> credentials) {
 
     /** The text for an error of a source. */
     static String explain(String region, StoreException error) {
-        String cause = String.valueOf(error.getMessage());
+        // gRPC appends Netty's handlers to a failed handshake.
+        String cause = String.valueOf(error.getMessage()).replaceAll("\\s*Channel Pipeline: \\[.*]", "");
         return switch (error.code()) {
             case LINK_FAILED -> cause;
             case UNAUTHENTICATED -> "region " + region + " refuses the link's credential: " + cause;

@@ -17,6 +17,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -54,6 +55,8 @@ class EveryReadTest extends TwoRegions {
         REMOVED,
         PROTECTED,
         EVACUATED,
+        /** Only the target has the default version. */
+        VERSION,
         /** The traffic policy routes to a subset that only the target has. */
         SUBSET
     }
@@ -80,7 +83,9 @@ class EveryReadTest extends TwoRegions {
             register(us, way, service);
             eu.importFrom(us, Region.services(service));
         }
-        eu.policy(service, ServicePolicy.newBuilder().addFailover(standby ? "service:" + service + "-lite" : "us"));
+        ServicePolicy.Builder policy =
+                ServicePolicy.newBuilder().addFailover(standby ? "service:" + service + "-lite" : "us");
+        eu.policy(service, policy);
         try (StoreClient client = eu.cluster.node(0).connect();
                 ServiceBalancer balancer = client.services().balancer(service, BalancerOptions.DEFAULT)) {
             balancer.ready().join();
@@ -90,7 +95,8 @@ class EveryReadTest extends TwoRegions {
                     "/v1/health/connect/%s?passing", "/v1/catalog/services", "/eureka/apps/%s", "/eureka/vips/%s")) {
                 get(path.formatted(service), "");
             }
-            enter(state, service);
+            String checks = get("/v1/health/state/any", "");
+            enter(state, service, policy);
 
             String called = state == State.HEALTHY || (state == State.EVACUATED && standby) ? LOCAL : TARGET;
             // These readers know no subsets.
@@ -110,6 +116,16 @@ class EveryReadTest extends TwoRegions {
             TestCluster.await(
                     "the subscriber's change",
                     () -> balancer.pick().instance().address().equals(called));
+            if (called.equals(TARGET)) {
+                assertThat(get("/v1/health/state/any", ""))
+                        .as("what Traefik watches")
+                        .isNotEqualTo(checks)
+                        .contains("_routing:" + service + '"');
+                assertThat(addresses(get("/eureka/apps/" + service, "")).contains(LOCAL))
+                        .as("whether Eureka lists the local instance")
+                        .isEqualTo(!Set.of(State.REMOVED, State.EVACUATED, State.VERSION)
+                                .contains(state));
+            }
             assertThat(get("/v1/catalog/services", "")).contains('"' + service + '"');
             assertThat(get("/eureka/apps/" + service, ""))
                     .contains(called)
@@ -138,16 +154,18 @@ class EveryReadTest extends TwoRegions {
     private void register(Region region, Way way, String service) throws Exception {
         switch (way) {
             case PERSISTENT ->
-                region.register(Region.instance(service, "1", TARGET).putMetadata("track", "new"));
+                region.register(
+                        Region.instance(service, "1", TARGET).setVersion("2").putMetadata("track", "new"));
             case HEARTBEAT ->
                 region.register(Region.instance(service, "1", TARGET)
                         .putMetadata("track", "new")
+                        .setVersion("2")
                         .clearChecks()
                         .setTtlMs(600_000));
             case CONSUL ->
                 send(request(region, "/v1/agent/service/register")
                         .PUT(HttpRequest.BodyPublishers.ofString("""
-                    {"Name": "%s", "Address": "%s", "Port": 80, "Connect": {"Native": true}, "Meta": {"track": "new"}, "Check": {"TTL": "10m", "Status": "passing"}}
+                    {"Name": "%s", "Address": "%s", "Port": 80, "Connect": {"Native": true}, "Meta": {"track": "new", "version": "2"}, "Check": {"TTL": "10m", "Status": "passing"}}
                     """.formatted(service, TARGET))));
             case EUREKA ->
                 send(request(region, "/eureka/apps/" + service)
@@ -155,15 +173,16 @@ class EveryReadTest extends TwoRegions {
                         .POST(HttpRequest.BodyPublishers.ofString(
                                 """
                     {"instance": {"instanceId": "1", "app": "%1$s", "vipAddress": "%1$s", "secureVipAddress": "%1$s", "hostName": "%2$s",
-                      "ipAddr": "%2$s", "status": "UP", "metadata": {"track": "new"}, "port": {"$": 80, "@enabled": "true"}, "leaseInfo": {"durationInSecs": 600},
+                      "ipAddr": "%2$s", "status": "UP", "metadata": {"track": "new", "version": "2"}, "port": {"$": 80, "@enabled": "true"}, "leaseInfo": {"durationInSecs": 600},
                       "dataCenterInfo": %3$s}}
                     """.formatted(service, TARGET, region == us ? """
                     {"name": "Amazon", "metadata": {"instance-id": "1", "availability-zone": "us-east-1a"}}""" : "{\"name\": \"MyOwn\"}"))));
         }
     }
 
-    private void enter(State state, String service) {
+    private void enter(State state, String service, ServicePolicy.Builder policy) {
         switch (state) {
+            case VERSION -> eu.policy(service, policy.setDefaultVersion("2"));
             case HEALTHY -> {}
             case DRAINED -> eu.register(Region.instance(service, "1", LOCAL).setDraining(true));
             case FAILED -> eu.report(service, "1", false);

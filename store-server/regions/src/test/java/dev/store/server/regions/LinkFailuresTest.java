@@ -41,9 +41,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
@@ -476,5 +478,24 @@ class LinkFailuresTest {
                 .setNamespace("default")
                 .setNames(KeySelector.newBuilder().setPrefix(ByteString.copyFromUtf8(prefix)))
                 .build();
+    }
+
+    @Test
+    void aSlowLinkCarriesALargeChangeWithoutStartingAgain() throws IOException {
+        try (Region eu = region("eu", 1);
+                Region us = region("us", 1)) {
+            fillAndImport(us, eu);
+            byte[] noise = new byte[150_000];
+            new Random(1).nextBytes(noise);
+            String large = "a: " + HexFormat.of().formatHex(noise);
+            int connections = us.door.accepted();
+            us.door.limitBandwidth(30_000);
+
+            us.publish("shared/a", large);
+
+            eu.awaitCurrent(us);
+            assertThat(eu.entry("shared/a").getContent().size()).isEqualTo(large.length());
+            assertThat(us.door.accepted()).isEqualTo(connections);
+        }
     }
 }

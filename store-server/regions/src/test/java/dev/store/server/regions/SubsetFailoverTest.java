@@ -15,7 +15,6 @@ import dev.store.api.v1.ServicePolicy;
 import dev.store.seeds.Cases;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -83,15 +82,10 @@ class SubsetFailoverTest extends TwoRegions {
                 ServiceBalancer balancer =
                         client.namespace(eu.namespace).services().balancer("pay", BalancerOptions.DEFAULT)) {
             assertThat(balancer.ready().join().instances()).hasSize(2);
-            List<String> tried = new ArrayList<>();
-            balancer.call(instance -> {
-                tried.add(instance.address());
-                if (instance.address().startsWith("10.1")) {
-                    throw new ConnectException();
-                }
-                return true;
-            });
-            assertThat(tried).containsExactly("10.1.2.1", "10.2.2.1");
+            ServiceBalancer.Pick first = balancer.pick();
+            assertThat(first.instance().address()).isEqualTo("10.1.2.1");
+            first.failed(new ConnectException());
+            assertThat(balancer.pick().instance().address()).isEqualTo("10.2.2.1");
         }
         us.deregister("pay", "10.2.2.1");
         await("the change of the reserve", () -> eu.endpoints("pay#v2", 1).isEmpty());
@@ -217,5 +211,17 @@ class SubsetFailoverTest extends TwoRegions {
             eu.report("pay", address, false);
         }
         return step > 4;
+    }
+
+    @Test
+    void aServiceThatFailsOverHasTheNextTargetAsItsReserve() {
+        run("10.2.1.1");
+        eu.register("pay-lite", "1", "10.1.9.1");
+        eu.policy("pay-lite", ServicePolicy.newBuilder().addStandbyFor("pay"));
+        failOver(ServicePolicy.newBuilder().addFailover("service:pay-lite"));
+        eu.awaitCalled("pay", "10.1.9.1");
+
+        assertThat(eu.endpoints("pay")).containsExactly("10.1.9.1");
+        assertThat(eu.endpoints("pay", 1)).containsExactly("10.2.1.1");
     }
 }

@@ -275,6 +275,22 @@ class RegionsGuideIT {
         }
     }
 
+    @Test
+    void aLinkIsNotRemovedWithoutAQuestionWhileADetachIsUnconfirmed() {
+        try (Cluster local = Cluster.start(1, Map.of("cluster.region", "eu"))) {
+            StoreCommand home = local.command(directory);
+            try (Cluster former = Cluster.start(1, Map.of("cluster.region", "us"))) {
+                run(former.command(directory), "echo 'limit: 1' | store config publish shared/pay.yaml -");
+                run(home, "store region add us " + former.endpoints() + " --plaintext");
+                run(home, "store region import us --group shared");
+            }
+            run(home, "store region detach us --yes");
+
+            assertRefused(home, "store region remove us", "us has not confirmed the detach of group shared");
+            run(home, "store region remove us --yes");
+        }
+    }
+
     private static Cluster startSecured(Map<String, String> more) {
         Map<String, String> settings = new HashMap<>(TlsConfig.settings());
         settings.putAll(more);

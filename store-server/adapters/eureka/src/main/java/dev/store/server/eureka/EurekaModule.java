@@ -15,7 +15,7 @@ public final class EurekaModule implements ServerModule {
 
     @Override
     public void open(ServerContext context, Ports ports) {
-        Applications applications = new Applications(services.forCallers());
+        Applications applications = new Applications(services.ofDefaultVersions());
         RecentChanges changes =
                 new RecentChanges(applications, context.threads().background(), System::nanoTime);
         services.addListener(changes);

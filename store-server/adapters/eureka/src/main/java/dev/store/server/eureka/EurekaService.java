@@ -176,16 +176,21 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
                 requireRead(context, NameRange.ALL)
                         .thenApplyAsync(
                                 _ -> instance(
-                                        context,
-                                        applications.withId(route.name()).orElse(null),
-                                        json),
+                                        context, inventory.withId(route.name()).orElse(null), json),
                                 context.blockingTaskExecutor());
             default ->
                 requireRead(context, NameRange.of(EurekaRegistration.service(route.name())))
                         .thenCompose(caller -> application(
                                 context,
                                 route,
-                                permitted(context, caller, applications.of(route.name()), RequiredPermission::read),
+                                permitted(
+                                        context,
+                                        caller,
+                                        (route.operation() == EurekaRoute.Operation.GET_INSTANCE
+                                                        ? inventory
+                                                        : applications)
+                                                .of(route.name()),
+                                        RequiredPermission::read),
                                 json));
         };
     }

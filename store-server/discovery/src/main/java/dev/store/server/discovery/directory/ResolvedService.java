@@ -85,6 +85,26 @@ public record ResolvedService(
                         serving, one -> one.getInstance().getVersion().equals(version));
     }
 
+    /** The service without the instances that the policy's default version excludes. */
+    public ResolvedService ofDefaultVersion() {
+        String version = policy.getDefaultVersion();
+        if (version.isEmpty()) {
+            return this;
+        }
+        List<InstanceState> wanted = LazyLists.filter(
+                instances, one -> one.getInstance().getVersion().equals(version));
+        return new ResolvedService(
+                name,
+                revision,
+                policy,
+                protectPercent,
+                isProtected,
+                wanted,
+                servingDefaultVersion(),
+                failover,
+                List.of());
+    }
+
     /** The instances that get the calls to a subset of a traffic policy. */
     public List<InstanceState> serving(TrafficSubset subset) {
         return LazyLists.filter(serving, one -> Instances.isIn(subset, one.getInstance()));

@@ -107,6 +107,11 @@ public interface ServiceDirectory {
         return this;
     }
 
+    /** Like {@link #forCallers}, for a protocol whose callers name no version. */
+    default ServiceDirectory ofDefaultVersions() {
+        return this;
+    }
+
     /** The services as their callers get them, each with its {@link ResolvedService#reserve}. */
     default ServiceDirectory withReserve() {
         return this;

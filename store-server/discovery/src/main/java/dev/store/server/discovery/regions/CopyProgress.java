@@ -125,6 +125,9 @@ public final class CopyProgress {
             return status.clearError().setState(CopyStatus.State.STATE_PAUSED).build();
         }
 
+        if (tracker != null && tracker.isOverdue() && status.getError().isEmpty()) {
+            status.setError("the source's changes have not arrived completely; the link may be too slow for them");
+        }
         if ((tracker != null && tracker.isOverdue()) || (proven.isEmpty() && isStale(stored, wallClock.getAsLong()))) {
             return status.setState(CopyStatus.State.STATE_STALE).build();
         }

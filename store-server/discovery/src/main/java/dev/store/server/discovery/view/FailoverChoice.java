@@ -38,7 +38,7 @@ record FailoverChoice(int healthy, boolean enough, boolean serving, boolean evac
         if (enough && !evacuated) {
             return "";
         }
-        Optional<String> good = firstGood();
+        Optional<String> good = firstGoodExcept("");
         if (good.isPresent()) {
             return good.get();
         }
@@ -51,9 +51,9 @@ record FailoverChoice(int healthy, boolean enough, boolean serving, boolean evac
         return serving || targets.isEmpty() ? "" : targets.get(0).name;
     }
 
-    Optional<String> firstGood() {
+    Optional<String> firstGoodExcept(String other) {
         return targets.stream()
-                .filter(target -> target.trust == Trust.GOOD)
+                .filter(target -> target.trust == Trust.GOOD && !target.name.equals(other))
                 .map(Target::name)
                 .findFirst();
     }

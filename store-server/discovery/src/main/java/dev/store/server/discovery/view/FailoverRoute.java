@@ -11,7 +11,7 @@ import java.util.List;
  * @param local the state of the local service, with its policy and the stored choice
  * @param current where they go now
  * @param best where they go once that choice has lasted for the policy's delay
- * @param reserve where the calls that stay here would go if their instances failed
+ * @param reserve the next target, for calls that reach none of their instances
  * @param reason explains {@code current}; empty while all calls stay with the local instances
  * @param unserved the subsets that get calls, and have no healthy instance here or in any target
  * @param staysHere whether some calls go to local instances that an evacuation would have to move

@@ -63,8 +63,9 @@ record FailoverRouter(
             } else if (!calls.name.isEmpty() && !choice.enough() && !choice.serving()) {
                 unserved.add(calls.name);
             }
-            if (now.getTarget().isEmpty() && calls.needed > 0) {
-                choice.firstGood().ifPresent(target -> reserve.add(FailoverMoves.move(calls.name, target, false)));
+            if (calls.needed > 0) {
+                choice.firstGoodExcept(now.getTarget())
+                        .ifPresent(target -> reserve.add(FailoverMoves.move(calls.name, target, false)));
             }
             staysHere |= choice.serving() && !now.getEvacuation();
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Its revision is that of the last change to either side. It also rises when callers leave and when they return.
  *
  * @param moved the instances of the targets that get calls
- * @param reserve those that would get calls if the local ones failed
+ * @param reserve those that would get calls if the called ones failed
  * @param withReserve {@code callers} and {@code reserve}
  */
 @SuppressWarnings("ReferenceEquality") // Snapshots are replaced when they change.

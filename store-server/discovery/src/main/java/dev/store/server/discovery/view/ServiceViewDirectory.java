@@ -23,6 +23,7 @@ public record ServiceViewDirectory(ServiceView view, Purpose purpose) implements
         LOCAL,
         CALLS,
         CALLS_WITH_RESERVE,
+        CALLS_WITHOUT_VERSION,
         INVENTORY
     }
 
@@ -34,6 +35,11 @@ public record ServiceViewDirectory(ServiceView view, Purpose purpose) implements
     @Override
     public ServiceDirectory forCallers() {
         return new ServiceViewDirectory(view, Purpose.CALLS);
+    }
+
+    @Override
+    public ServiceDirectory ofDefaultVersions() {
+        return new ServiceViewDirectory(view, Purpose.CALLS_WITHOUT_VERSION);
     }
 
     @Override
@@ -71,6 +77,9 @@ public record ServiceViewDirectory(ServiceView view, Purpose purpose) implements
                 purpose == Purpose.LOCAL ? view.service(namespace, name) : view.forCallers(namespace, name);
         if (service == null || name.equals(Instances.NODES)) {
             return null;
+        }
+        if (purpose == Purpose.CALLS_WITHOUT_VERSION) {
+            return service.known().ofDefaultVersion();
         }
         ServiceSnapshot local = purpose == Purpose.INVENTORY
                         && FailoverMoves.evacuates(service.summary().getFailover())

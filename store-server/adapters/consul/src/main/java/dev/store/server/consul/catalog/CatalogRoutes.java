@@ -271,9 +271,12 @@ public final class CatalogRoutes {
             ConsulRequest request,
             List<CatalogNode> nodes,
             List<InstanceState> instances,
+            List<ObjectNode> others,
             Predicate<? super ObjectNode> wanted) {
-        List<List<ObjectNode>> groups = new ConcatenatedList<>(
-                List.of(Lists.transform(nodes, CatalogNode::checks), Lists.transform(instances, ConsulCheckJson::of)));
+        List<List<ObjectNode>> groups = new ConcatenatedList<>(List.of(
+                Lists.transform(nodes, CatalogNode::checks),
+                Lists.transform(instances, ConsulCheckJson::of),
+                List.of(others)));
         return LazyLists.sorted(
                 groups,
                 wanted,
@@ -283,7 +286,10 @@ public final class CatalogRoutes {
     private CompletableFuture<ConsulResponse> checksOfService(ConsulRequest request) {
         String service = request.name("service name");
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
-        return ofService(request, service, found -> checks(request, List.of(), onWantedNodes(request, found), filter));
+        return ofService(
+                request,
+                service,
+                found -> checks(request, List.of(), onWantedNodes(request, found), List.of(), filter));
     }
 
     private static CompletableFuture<ConsulResponse> checksOfNode(ConsulRequest request) {
@@ -299,6 +305,7 @@ public final class CatalogRoutes {
                                 request,
                                 named(request, found, name).stream().toList(),
                                 on(request, found, name),
+                                List.of(),
                                 filter)));
     }
 
@@ -321,6 +328,7 @@ public final class CatalogRoutes {
                                 request,
                                 nodes(request, found, node -> node.matchesNodeMeta(request.params())),
                                 onWantedNodes(request, found),
+                                passing && !request.params().has("node-meta") ? RoutingChecks.of(request) : List.of(),
                                 check -> (status.equals("any")
                                                 || check.path("Status")
                                                         .asString()

@@ -9,6 +9,7 @@ import dev.store.api.v1.InstanceOrBuilder;
 import dev.store.api.v1.InstanceState;
 import dev.store.server.consul.protocol.ConsulJson;
 import dev.store.server.discovery.directory.Instances;
+import dev.store.server.discovery.directory.ResolvedService;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -73,6 +74,22 @@ public final class ConsulCheckJson {
                 .put("Output", "Agent alive and reachable")
                 .put("CreateIndex", index)
                 .put("ModifyIndex", index);
+    }
+
+    /** Describes where a service's calls go. Its index rises with each change of the instances that get them. */
+    public static ObjectNode routing(String node, ResolvedService service) {
+        return json(
+                        node,
+                        "_routing:" + service.name(),
+                        "Routing of service '" + service.name() + "'",
+                        HealthStatus.HEALTH_STATUS_PASSING)
+                .put(
+                        "Output",
+                        service.failsOver()
+                                ? service.failover().getReason()
+                                : "calls go to version " + service.policy().getDefaultVersion())
+                .put("CreateIndex", 1)
+                .put("ModifyIndex", service.revision());
     }
 
     private List<ObjectNode> all() {

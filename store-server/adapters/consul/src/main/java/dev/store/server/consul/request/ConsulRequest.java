@@ -80,7 +80,7 @@ public record ConsulRequest(
     }
 
     /** The linked region whose services the request reads; empty if it is about this cluster. */
-    String remoteRegion() {
+    public String remoteRegion() {
         String named = namedDatacenter().toLowerCase(Locale.ROOT);
         return backend.linkedRegions().contains(named)
                         && method == HttpMethod.GET
@@ -109,9 +109,12 @@ public record ConsulRequest(
         if (!failsOver()) {
             return backend.services();
         }
-        return takesInventory()
-                ? backend.services().inventory()
-                : backend.services().forCallers();
+        if (takesInventory()) {
+            return backend.services().inventory();
+        }
+        boolean anyVersion = context.path().startsWith("/v1/catalog/")
+                || params.values("filter").toString().contains("version");
+        return anyVersion ? backend.services().forCallers() : backend.services().ofDefaultVersions();
     }
 
     /** The region to name in a read of one service. A linked region has no instances of a service that is not imported from it. */
