@@ -7,7 +7,7 @@
  *       {@code zookeeper} implement
  *   <li>{@code cluster} starts the systems
  *   <li>{@code compare}, {@code report} and {@code stats} produce results
- *   <li>{@code age}, {@code apply}, {@code fleet}, {@code soak}, {@code xds}, {@code propagation} and {@code micro} are specific
+ *   <li>{@code age}, {@code apply}, {@code fleet}, {@code interfaces}, {@code soak}, {@code xds}, {@code propagation} and {@code micro} are specific
  *       benchmarks
  * </ul>
  */

@@ -66,7 +66,7 @@ public final class LinkNemesis {
     /** Resets the link's connections every 0.2 to 1.5 s. */
     public void flap(Runnable meanwhile) {
         try (ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor()) {
-            long periodMs = 200 + random.nextInt(1_300);
+            long periodMs = 200L + random.nextInt(1_300);
             var _ = timer.scheduleWithFixedDelay(
                     () -> proxies.forEach(FaultProxy::reset), periodMs, periodMs, TimeUnit.MILLISECONDS);
             inject(

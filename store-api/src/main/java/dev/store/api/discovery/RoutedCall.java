@@ -28,6 +28,8 @@ public final class RoutedCall implements AutoCloseable {
     /** Chooses the instances. */
     interface Picker {
         /**
+         * Chooses the instance of an attempt.
+         *
          * @param before the instance of the previous attempt, if that was sent
          * @param refused the instances to which the call could not connect
          */

@@ -195,6 +195,8 @@ class FailoverTest {
 
     @Test
     void aTimeoutIncludesTheEarlierError() {
+        // On a busy machine, a call that must connect first can use up its attempt.
+        var _ = client.timeout(Duration.ofSeconds(30)).kv().get("a").join();
         for (FakeMember member : List.of(one, two, three)) {
             member.next(FakeMember.Fault.REFUSE, ErrorCode.NO_LEADER);
             member.always(FakeMember.Fault.HANG, ErrorCode.INTERNAL);

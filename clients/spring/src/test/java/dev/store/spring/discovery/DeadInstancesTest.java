@@ -14,6 +14,7 @@ import dev.store.spring.StoreProperties;
 import dev.store.testing.TestNamespace;
 import dev.store.testing.junit.StoreTest;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.Map;
@@ -66,8 +67,8 @@ class DeadInstancesTest {
     @BeforeEach
     void start(TestNamespace namespace) throws IOException {
         client = namespace.client();
-        dead.bind(new InetSocketAddress("127.0.0.1", 0));
-        alive = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+        dead.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        alive = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         alive.createContext("/", exchange -> {
             requests.incrementAndGet();
             String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);

@@ -56,7 +56,9 @@ class LargeHttpResponseMemoryTest {
             http.send(
                     "PUT",
                     "/v1/agent/service/register",
-                    "{\"Name\":\"web\",\"ID\":\"" + i + "\",\"Port\":80,\"Meta\":{\"a\":\"" + "m".repeat(500) + "\"}}");
+                    "{\"Name\":\"web\",\"ID\":\"" + i + "\",\"Port\":80,\"Meta\":{\"a\":\"" + "m".repeat(500)
+                            + "\"},\"Check\":{\"TTL\":\"1h\",\"Status\":\"passing\",\"Notes\":\"" + "n".repeat(500)
+                            + "\"}}");
         }
         try (StoreClient store = cluster.node(0).connect()) {
             store.config()

@@ -116,38 +116,42 @@ class EveryReadTest extends TwoRegions {
             TestCluster.await(
                     "the subscriber's change",
                     () -> balancer.pick().instance().address().equals(called));
-            if (called.equals(TARGET)) {
-                assertThat(get("/v1/health/state/any", ""))
-                        .as("what Traefik watches")
-                        .isNotEqualTo(checks)
-                        .contains("_routing:" + service + '"');
-                assertThat(addresses(get("/eureka/apps/" + service, "")).contains(LOCAL))
-                        .as("whether Eureka lists the local instance")
-                        .isEqualTo(!Set.of(State.REMOVED, State.EVACUATED, State.VERSION)
-                                .contains(state));
-            }
-            assertThat(get("/v1/catalog/services", "")).contains('"' + service + '"');
-            assertThat(get("/eureka/apps/" + service, ""))
-                    .contains(called)
-                    .doesNotContain("-lite</vipAddress", "-lite</secureVipAddress", "availability-zone");
-            assertThat(get("/eureka/vips/" + service, "")).contains(called);
-            if (way == Way.CONSUL && called.equals(TARGET)) {
-                assertThat(addresses(get("/v1/health/connect/" + service + "?passing", "")))
-                        .containsExactly(TARGET);
-            }
-            if (state == State.EVACUATED) {
-                assertThat(addresses(get("/v1/health/service/" + service + "?wait=1s", "")))
-                        .as("an inventory")
-                        .containsExactly(LOCAL);
-                assertThat(get("/eureka/apps", "Prometheus/3.0")
-                                .replaceFirst(
-                                        "(?s).*<name>" + service.toUpperCase(Locale.ROOT) + "<(.*?)</application>.*",
-                                        "$1"))
-                        .contains(LOCAL)
-                        .doesNotContain(TARGET);
-            }
+            assertAdapters(way, state, service, called, checks);
         } finally {
             eu.regions().evacuate(EvacuateRequest.getDefaultInstance());
+        }
+    }
+
+    /** @param checks all of Consul's checks before the change */
+    private void assertAdapters(Way way, State state, String service, String called, String checks) throws Exception {
+        if (called.equals(TARGET)) {
+            assertThat(get("/v1/health/state/any", ""))
+                    .as("what Traefik watches")
+                    .isNotEqualTo(checks)
+                    .contains("_routing:" + service + '"');
+            assertThat(addresses(get("/eureka/apps/" + service, "")).contains(LOCAL))
+                    .as("whether Eureka lists the local instance")
+                    .isEqualTo(!Set.of(State.REMOVED, State.EVACUATED, State.VERSION)
+                            .contains(state));
+        }
+        assertThat(get("/v1/catalog/services", "")).contains('"' + service + '"');
+        assertThat(get("/eureka/apps/" + service, ""))
+                .contains(called)
+                .doesNotContain("-lite</vipAddress", "-lite</secureVipAddress", "availability-zone");
+        assertThat(get("/eureka/vips/" + service, "")).contains(called);
+        if (way == Way.CONSUL && called.equals(TARGET)) {
+            assertThat(addresses(get("/v1/health/connect/" + service + "?passing", "")))
+                    .containsExactly(TARGET);
+        }
+        if (state == State.EVACUATED) {
+            assertThat(addresses(get("/v1/health/service/" + service + "?wait=1s", "")))
+                    .as("an inventory")
+                    .containsExactly(LOCAL);
+            assertThat(get("/eureka/apps", "Prometheus/3.0")
+                            .replaceFirst(
+                                    "(?s).*<name>" + service.toUpperCase(Locale.ROOT) + "<(.*?)</application>.*", "$1"))
+                    .contains(LOCAL)
+                    .doesNotContain(TARGET);
         }
     }
 

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -60,7 +61,9 @@ class FailoverLoadIT {
     /** From a kill until Store has noticed it. Traefik knows no more than Store. */
     private final List<Interval> undetected = new ArrayList<>();
 
+    @SuppressWarnings("NullAway.Init") // the test starts it
     private Cluster eu;
+
     private int prometheus;
 
     @AfterEach
@@ -125,7 +128,7 @@ class FailoverLoadIT {
         open.push(eu);
         Cluster us = Cluster.start(1, Map.of("cluster.region", "us"));
         open.push(us);
-        Set<Integer> remote = Set.of(Ports.free(), Ports.free());
+        Set<Integer> remote = Stream.generate(Ports::free).limit(2).collect(Collectors.toSet());
         remote.forEach(port -> python(us, port, "instance"));
         startLocal();
         startLocal();
@@ -160,7 +163,7 @@ class FailoverLoadIT {
                 PeerProcess.program("envoy"));
         run(eu, caller("traefik"), """
                 exec "$1" --global.checkNewVersion=false --global.sendAnonymousUsage=false --entrypoints.web.address=127.0.0.1:$0 \
-                  --providers.consulcatalog.endpoint.address=$STORE_ENDPOINTS --providers.consulcatalog.refreshInterval=1s""", PeerProcess.program("traefik"));
+                  --providers.consulcatalog.endpoint.address=$STORE_ENDPOINTS --providers.consulcatalog.watch=true""", PeerProcess.program("traefik"));
         Files.writeString(directory.resolve("prometheus.yml"), """
                 scrape_configs: [{job_name: pay, consul_sd_configs: [{server: '%s', services: [pay], refresh_interval: 1s}]}]
                 """.formatted(eu.endpoints()));
@@ -198,7 +201,7 @@ class FailoverLoadIT {
         ports.forEach(port -> Objects.requireNonNull(local.remove(port)).kill());
         kills.add(new Interval(start, System.nanoTime() + NOTICE_NANOS));
         Await.until(Await.TIMEOUT, "the expiry", () -> Collections.disjoint(resolved(eu), ports));
-        // Traefik polls every second, and applies a change within two more.
+        // Traefik applies changes at most every two seconds.
         undetected.add(
                 new Interval(start, System.nanoTime() + Duration.ofSeconds(4).toNanos()));
     }

@@ -1,6 +1,5 @@
 package dev.store.server.discovery.regions;
 
-import com.google.common.collect.Comparators;
 import dev.store.api.v1.FormerHome;
 import dev.store.api.v1.FormerHome.State;
 import dev.store.api.v1.GroupHome;
@@ -41,7 +40,7 @@ public final class GroupHomes {
     }
 
     public static GroupHome merge(GroupHome one, GroupHome other) {
-        return with(Comparators.max(one, other, PRECEDENCE), Stream.concat(withHome(one), withHome(other)));
+        return with(PRECEDENCE.compare(one, other) >= 0 ? one : other, Stream.concat(withHome(one), withHome(other)));
     }
 
     /** Raises the state of a former home. */

@@ -9,6 +9,7 @@ import dev.store.seeds.Cases;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -26,10 +27,12 @@ class GroupHomesTest {
                 String own = Cases.oneOf(random, REGIONS);
                 String other = Cases.oneOf(random, REGIONS);
                 if (step > 0 && random.nextBoolean()) {
-                    known.merge(own, known.get(other), GroupHomes::merge);
+                    known.merge(own, Objects.requireNonNull(known.get(other)), GroupHomes::merge);
                 } else {
                     claimants.add(own);
-                    known.put(own, GroupHomes.move(known.get(own), other, own, random.nextInt(3)));
+                    known.put(
+                            own,
+                            GroupHomes.move(Objects.requireNonNull(known.get(own)), other, own, random.nextInt(3)));
                 }
             }
             List<GroupHome> results = Collections2.permutations(known.values()).stream()
