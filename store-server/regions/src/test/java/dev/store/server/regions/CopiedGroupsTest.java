@@ -272,9 +272,9 @@ class CopiedGroupsTest extends TwoRegions {
         assertThat(refused(ErrorCode.LINK_FAILED, () -> us.regions().import_(back)))
                 .hasMessageContaining("its home is region us");
 
+        us.publish("shared/a", "a: old home");
         eu.detach(us, groups("shared"));
         eu.publish("shared/a", "a: new home");
-        us.publish("shared/a", "a: old home");
         us.regions().import_(back);
         us.awaitCurrent(eu);
 
