@@ -280,14 +280,14 @@ class RegionsGuideIT {
         try (Cluster local = Cluster.start(1, Map.of("cluster.region", "eu"))) {
             StoreCommand home = local.command(directory);
             try (Cluster former = Cluster.start(1, Map.of("cluster.region", "us"))) {
-                run(former.command(directory), "echo 'limit: 1' | store config publish shared/pay.yaml -");
-                run(home, "store region add us " + former.endpoints() + " --plaintext");
-                run(home, "store region import us --group shared");
+                run(former.command(directory), "echo 'limit: 1' | bin/store config publish shared/pay.yaml -");
+                run(home, "bin/store region add us " + former.endpoints() + " --plaintext");
+                run(home, "bin/store region import us --group shared");
             }
-            run(home, "store region detach us --yes");
+            run(home, "bin/store region detach us --yes");
 
-            assertRefused(home, "store region remove us", "us has not confirmed the detach of group shared");
-            run(home, "store region remove us --yes");
+            assertRefused(home, "bin/store region remove us", "us has not confirmed the detach of group shared");
+            run(home, "bin/store region remove us --yes");
         }
     }
 

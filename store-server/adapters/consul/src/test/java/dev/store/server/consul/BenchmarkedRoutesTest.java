@@ -24,8 +24,8 @@ class BenchmarkedRoutesTest {
                         .map(line -> Objects.requireNonNull(routes.find(line.split("[ ?]", -1)[1]), line)
                                 .route())
                         .collect(Collectors.toSet());
-        // Store refuses events.
+        // Store refuses events, and Consul only redirects "kv" to "kv/".
         assertThat(Maps.filterValues(routes.routes(), route -> !timed.contains(route)))
-                .containsOnlyKeys("event/fire/");
+                .containsOnlyKeys("event/fire/", "kv");
     }
 }
