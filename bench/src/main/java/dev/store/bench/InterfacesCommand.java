@@ -28,7 +28,7 @@ final class InterfacesCommand implements Callable<Integer> {
     @Option(names = "--millis", description = "Length of each measurement interval.")
     private int millis = 700;
 
-    @Option(names = "--passes", description = "Number of passes over all requests at each size. The last one counts.")
+    @Option(names = "--passes", description = "How often all requests run at each size. The last time counts.")
     private int passes = 2;
 
     @Override
