@@ -13,10 +13,12 @@ import dev.store.server.consul.request.ConsulRequest;
 import dev.store.server.consul.request.ConsulRoutes;
 import dev.store.server.consul.request.LocalLockState;
 import dev.store.server.kernel.admission.WorkClass;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 import tools.jackson.databind.node.StringNode;
@@ -28,6 +30,13 @@ import tools.jackson.databind.node.StringNode;
 final class StatusRoutes {
     /** The Consul version that Store reports. Some clients use it to decide which features to use. */
     private static final String VERSION = "1.15.0";
+
+    /** Finding out which members are reachable takes a call to each. Consul's gossip needs longer than this to notice a failure. */
+    private static final Duration MEMBERS_LIFETIME = Duration.ofSeconds(1);
+
+    private record KnownMembers(List<ReplicaInfo.MemberAddress> addresses, List<Member> members, long atNanos) {}
+
+    private volatile @Nullable KnownMembers known;
 
     void add(ConsulRoutes routes) {
         routes.get("status/leader", request -> cluster(request).thenApply(StatusRoutes::leader))
@@ -95,9 +104,20 @@ final class StatusRoutes {
         });
     }
 
-    private static CompletableFuture<List<Member>> members(ConsulRequest request) {
-        return request.call(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
-                .thenApply(response -> response.getMembersList());
+    private CompletableFuture<List<Member>> members(ConsulRequest request) {
+        return cluster(request).thenCompose(info -> {
+            KnownMembers last = known;
+            if (last != null
+                    && last.addresses.equals(info.members())
+                    && System.nanoTime() - last.atNanos < MEMBERS_LIFETIME.toNanos()) {
+                return CompletableFuture.completedFuture(last.members);
+            }
+            return request.call(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
+                    .thenApply(response -> {
+                        known = new KnownMembers(info.members(), response.getMembersList(), System.nanoTime());
+                        return response.getMembersList();
+                    });
+        });
     }
 
     private static ConsulResponse leader(ReplicaInfo info) {

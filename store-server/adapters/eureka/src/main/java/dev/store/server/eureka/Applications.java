@@ -2,26 +2,32 @@ package dev.store.server.eureka;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import dev.store.api.Limits;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.InstanceState;
 import dev.store.server.discovery.directory.Instances;
 import dev.store.server.discovery.directory.ResolvedInstance;
 import dev.store.server.discovery.directory.ResolvedService;
 import dev.store.server.discovery.directory.ServiceDirectory;
+import dev.store.server.discovery.directory.ServiceIndex;
 import dev.store.server.kernel.collections.ConcatenatedList;
 import dev.store.server.kernel.collections.LazyLists;
 import dev.store.server.kernel.http.JsonChunks;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -45,16 +51,25 @@ final class Applications {
             Comparator.comparingLong(instance -> instance.state().getModRevision());
 
     private final ServiceDirectory services;
+    private final ServiceIndex byVip;
 
     Applications(ServiceDirectory services) {
         this.services = services;
+        this.byVip = new ServiceIndex(services, EurekaInstance::vips);
     }
 
     /** The names of all applications. */
     Set<String> names() {
-        return services.populated(NAMESPACE).stream()
-                .map(EurekaInstance::application)
-                .collect(Collectors.toCollection(TreeSet::new));
+        return namesOf(services.populated(NAMESPACE));
+    }
+
+    /** Completes with the sorted names of the applications that may have an instance with a virtual address. */
+    CompletableFuture<Set<String>> withVip(String vip, Executor worker) {
+        return byVip.find(NAMESPACE, vip.toLowerCase(Locale.ROOT), worker).thenApply(Applications::namesOf);
+    }
+
+    private static Set<String> namesOf(Collection<String> services) {
+        return services.stream().map(EurekaInstance::application).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** The services of an application; empty if it is unknown. */
@@ -98,10 +113,10 @@ final class Applications {
     }
 
     /** All registrations of an id, the newest first. */
-    static List<EurekaInstance> withId(List<ResolvedService> services, String id) {
+    List<EurekaInstance> withId(List<ResolvedService> parts, String id) {
         List<EurekaInstance> found = new ArrayList<>(1);
-        for (ResolvedService service : services) {
-            for (InstanceState state : service.instances()) {
+        for (ResolvedService service : parts) {
+            for (InstanceState state : candidates(service, id)) {
                 EurekaInstance instance = new EurekaInstance(state, service.isProtected());
                 if (id.endsWith(state.getInstance().getId()) && instance.id().equals(id)) {
                     found.add(instance);
@@ -112,36 +127,52 @@ final class Applications {
         return found;
     }
 
+    /** The index lacks the instances of failover targets. */
+    private List<InstanceState> candidates(ResolvedService service, String id) {
+        if (services.withFailover(NAMESPACE).contains(service.name())) {
+            return service.instances();
+        }
+        List<InstanceState> found = new ArrayList<>(1);
+        for (String stored : storedIds(id)) {
+            services.withId(NAMESPACE, service.name(), stored).forEach(known -> found.add(known.state()));
+        }
+        return found;
+    }
+
+    /** The ids in the registry that an id can stand for. Both the node and the id in NODE:ID can have colons. */
+    private static List<String> storedIds(String id) {
+        List<String> ids = new ArrayList<>(3);
+        for (int start = Math.max(0, id.length() - Limits.INSTANCE_ID_CHARACTERS); start < id.length(); start++) {
+            if (start == 0 || id.charAt(start - 1) == ':') {
+                ids.add(id.substring(start));
+            }
+        }
+        return ids;
+    }
+
     /** The instance with an id; null if there is none. */
-    static @Nullable EurekaInstance find(List<ResolvedService> services, String id) {
-        List<EurekaInstance> found = withId(services, id);
+    @Nullable
+    EurekaInstance find(List<ResolvedService> parts, String id) {
+        List<EurekaInstance> found = withId(parts, id);
         return found.isEmpty() ? null : found.get(0);
     }
 
     /** The instance with this key as it was registered, without what it inherits from its node; null if there is none. */
     @Nullable
     ResolvedInstance stored(InstanceRef ref) {
-        return services.withId(NAMESPACE, ref.getId()).stream()
+        return services.withId(NAMESPACE, ref.getService(), ref.getId()).stream()
                 .filter(known -> Instances.ref(known.registered()).equals(ref))
                 .findFirst()
                 .orElse(null);
     }
 
-    /** A number that rises with each change of any application. */
-    long revision() {
-        return services.revision(NAMESPACE);
-    }
-
     /** The instance with an id in the first application that has one. The index lacks the instances of failover targets. */
     Optional<EurekaInstance> withId(String id) {
         Set<String> candidates = new HashSet<>(services.withFailover(NAMESPACE));
-        // Both the node and the id in NODE:ID can have colons.
-        int start = 0;
-        do {
-            services.withId(NAMESPACE, id.substring(start))
+        for (String stored : storedIds(id)) {
+            services.withId(NAMESPACE, stored)
                     .forEach(known -> candidates.add(known.registered().getService()));
-            start = id.indexOf(':', start) + 1;
-        } while (start > 0);
+        }
         return candidates.stream()
                 .map(EurekaInstance::application)
                 .sorted()
@@ -155,14 +186,14 @@ final class Applications {
     }
 
     /**
-     * The document of all applications, with only the instances that match the predicate.
+     * The document of some applications, with only the instances that match the predicate.
      *
      * @param selected is told the number of instances of each application that the document gets
      */
-    ObjectNode list(Predicate<EurekaInstance> wanted, long version, IntConsumer selected) {
+    ObjectNode list(Set<String> names, Predicate<EurekaInstance> wanted, long version, IntConsumer selected) {
         List<List<ResolvedService>> applications = new ArrayList<>();
         Map<String, Integer> statuses = new TreeMap<>();
-        for (String name : names()) {
+        for (String name : names) {
             List<ResolvedService> parts = of(name);
             List<EurekaInstance> instances = select(parts, instance -> {
                 boolean listed = wanted.test(instance);

@@ -10,6 +10,7 @@ import dev.store.server.discovery.directory.Instances;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -75,6 +76,16 @@ record EurekaInstance(InstanceState state, boolean isProtected) {
         return Instances.isStandby(state)
                 ? !own.isEmpty() && instance().getService().equalsIgnoreCase(name)
                 : List.of(own.split(",", -1)).contains(name);
+    }
+
+    /** Includes each name for which {@link #hasVip} holds, in lower case. */
+    static Stream<String> vips(InstanceState state) {
+        Instance instance = state.getInstance();
+        return Stream.of(
+                        instance.getService(),
+                        EurekaFields.get(instance, EurekaFields.VIP, ""),
+                        EurekaFields.get(instance, EurekaFields.SECURE_VIP, ""))
+                .flatMap(names -> Stream.of(names.toLowerCase(Locale.ROOT).split(",", -1)));
     }
 
     ObjectNode json() {

@@ -15,6 +15,8 @@ import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ReadConsistency;
+import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
@@ -34,10 +36,10 @@ import dev.store.server.kernel.http.Utf8Targets;
 import dev.store.server.kernel.records.Records;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,8 +65,13 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
     /** The memory that a list holds for each of its applications. */
     private static final int APPLICATION_BYTES = 200;
 
+    private static final ReadOptions FROM_MEMORY = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
     private final AdapterCalls store;
     private final Authorizer authorizer;
+    private final Records records;
     /** As callers get them, with failover. */
     private final Applications applications;
 
@@ -90,6 +97,7 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
             Authorizer authorizer,
             Records records) {
         this.authorizer = authorizer;
+        this.records = records;
         this.store = store;
         this.applications = applications;
         this.local = local;
@@ -125,7 +133,8 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
         try {
             EurekaRoute route = EurekaRoute.of(request.method(), context.path().substring(PATH.length()));
             response = route.isRead()
-                    ? LargeHttpResponses.gather(context, () -> read(context, route, json))
+                    ? whenLoaded(context)
+                            .thenCompose(_ -> LargeHttpResponses.gather(context, () -> read(context, route, json)))
                     : request.aggregate().thenCompose(body -> applyWrite(context, route, body.content(), json));
         } catch (RuntimeException e) {
             response = CompletableFuture.failedFuture(e);
@@ -139,6 +148,12 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
         }));
     }
 
+    /** A client replaces its copy of the registry with the response, so a member must not answer before it has loaded the services. */
+    private CompletableFuture<Long> whenLoaded(ServiceRequestContext context) {
+        CompletableFuture<Long> loaded = records.freshForClient(FROM_MEMORY);
+        return loaded.isDone() ? loaded : loaded.thenApplyAsync(revision -> revision, context.eventLoop());
+    }
+
     private CompletableFuture<HttpResponse> read(ServiceRequestContext context, EurekaRoute route, boolean json) {
         // The hash in front of a list takes a pass over all its instances.
         context.setRequestTimeout(TimeoutMode.SET_FROM_START, ListBody.TIMEOUT);
@@ -150,28 +165,20 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
                                 context,
                                 new ListKey(route, json, takesInventory(context)),
                                 changes.registryVersion(),
-                                () -> shown.list(_ -> true, 1, accountant(context))));
+                                () -> shown.list(shown.names(), _ -> true, 1, accountant(context))));
             }
-            // Catching up can take long.
             case GET_DELTA ->
                 requireRead(context, NameRange.ALL)
-                        .thenComposeAsync(
-                                _ -> list(
-                                        context,
-                                        new ListKey(route, json, ""),
-                                        changes.deltaVersion(),
-                                        () -> changes.list(accountant(context))),
-                                context.blockingTaskExecutor());
-            case GET_VIP, GET_SECURE_VIP -> {
-                boolean secure = route.operation() == EurekaRoute.Operation.GET_SECURE_VIP;
-                Predicate<EurekaInstance> wanted = instance -> instance.hasVip(route.name(), secure);
-                yield requireRead(context, NameRange.ALL)
-                        .thenCompose(_ -> list(
+                        .thenCompose(_ -> changes.currentVersion(context.blockingTaskExecutor()))
+                        .thenCompose(version -> list(
                                 context,
                                 new ListKey(route, json, ""),
-                                applications.revision(),
-                                () -> applications.list(wanted, NO_VERSION, accountant(context))));
-            }
+                                version,
+                                () -> changes.list(accountant(context))));
+            case GET_VIP, GET_SECURE_VIP ->
+                requireRead(context, NameRange.ALL)
+                        .thenCompose(_ -> applications.withVip(route.name(), context.blockingTaskExecutor()))
+                        .thenCompose(names -> vip(context, route, names, json));
             case GET_BY_ID ->
                 requireRead(context, NameRange.ALL)
                         .thenApplyAsync(
@@ -235,31 +242,52 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
                 context.blockingTaskExecutor());
     }
 
-    private CompletableFuture<HttpResponse> application(
-            ServiceRequestContext context, EurekaRoute route, List<ResolvedService> found, boolean json) {
-        if (route.operation() == EurekaRoute.Operation.GET_INSTANCE) {
-            return CompletableFuture.supplyAsync(
-                    () -> instance(context, Applications.find(found, route.id()), json),
-                    context.blockingTaskExecutor());
-        }
-        long version = found.stream().mapToLong(ResolvedService::revision).max().orElse(0);
+    /** Like the other overload, for a list that depends only on some services. */
+    private CompletableFuture<HttpResponse> list(
+            ServiceRequestContext context,
+            EurekaRoute route,
+            boolean json,
+            List<ResolvedService> services,
+            Supplier<ObjectNode> list) {
         return list(
                 context,
                 new ListKey(
-                        route, json, found.stream().map(ResolvedService::name).toList()),
-                version,
-                () -> {
-                    List<EurekaInstance> instances = Applications.select(found, _ -> true);
-                    accountant(context).accept(instances.size());
-                    if (instances.isEmpty()) {
-                        throw EurekaException.notFound();
-                    }
-                    return root(
-                            "application",
-                            Applications.application(
-                                    EurekaInstance.application(route.name()),
-                                    Lists.transform(instances, EurekaInstance::json)));
-                });
+                        route,
+                        json,
+                        services.stream().map(ResolvedService::name).toList()),
+                services.stream().mapToLong(ResolvedService::revision).max().orElse(0),
+                list);
+    }
+
+    private CompletableFuture<HttpResponse> vip(
+            ServiceRequestContext context, EurekaRoute route, Set<String> names, boolean json) {
+        boolean secure = route.operation() == EurekaRoute.Operation.GET_SECURE_VIP;
+        return list(
+                context,
+                route,
+                json,
+                names.stream().flatMap(name -> applications.of(name).stream()).toList(),
+                () -> applications.list(
+                        names, instance -> instance.hasVip(route.name(), secure), NO_VERSION, accountant(context)));
+    }
+
+    private CompletableFuture<HttpResponse> application(
+            ServiceRequestContext context, EurekaRoute route, List<ResolvedService> found, boolean json) {
+        if (route.operation() == EurekaRoute.Operation.GET_INSTANCE) {
+            return CompletableFuture.completedFuture(instance(context, inventory.find(found, route.id()), json));
+        }
+        return list(context, route, json, found, () -> {
+            List<EurekaInstance> instances = Applications.select(found, _ -> true);
+            accountant(context).accept(instances.size());
+            if (instances.isEmpty()) {
+                throw EurekaException.notFound();
+            }
+            return root(
+                    "application",
+                    Applications.application(
+                            EurekaInstance.application(route.name()),
+                            Lists.transform(instances, EurekaInstance::json)));
+        });
     }
 
     /** A permission for some services of a namespace. */

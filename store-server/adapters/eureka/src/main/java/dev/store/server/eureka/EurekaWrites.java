@@ -73,7 +73,7 @@ final class EurekaWrites {
                     List<ResolvedService> own = write.services.get().stream()
                             .filter(service -> service.name().equals(instance.getService()))
                             .toList();
-                    List<EurekaInstance> earlier = Applications.withId(own, instance.getId());
+                    List<EurekaInstance> earlier = applications.withId(own, instance.getId());
                     Instance.Builder next =
                             merged(instance, earlier.isEmpty() ? null : registered(earlier.get(0)), write.replicated);
                     return write(write, next, EurekaInstance.ADDED, earlier);
@@ -117,7 +117,7 @@ final class EurekaWrites {
      */
     CompletableFuture<Optional<EurekaInstance>> renew(WriteRequest write) {
         Long sent = dirtyTimestamp(write);
-        EurekaInstance known = Applications.find(write.services.get(), write.id);
+        EurekaInstance known = applications.find(write.services.get(), write.id);
         if (known != null && !mustRegister(known, sent)) {
             return renew(write, known, sent);
         }
@@ -164,7 +164,7 @@ final class EurekaWrites {
     CompletableFuture<?> cancel(WriteRequest write) {
         return records.fresh(ReadOptions.getDefaultInstance()).thenCompose(revision -> {
             CompletableFuture<Boolean> any = CompletableFuture.completedFuture(false);
-            for (EurekaInstance target : Applications.withId(write.services.get(), write.id)) {
+            for (EurekaInstance target : applications.withId(write.services.get(), write.id)) {
                 DeregisterRequest request =
                         DeregisterRequest.newBuilder().setRef(target.ref()).build();
                 any = any.thenCombine(
@@ -324,8 +324,8 @@ final class EurekaWrites {
         return !(cause instanceof EurekaException) && GrpcErrors.fromGrpc(cause).code() == ErrorCode.VERSION_CONFLICT;
     }
 
-    private static EurekaInstance found(WriteRequest write) {
-        EurekaInstance target = Applications.find(write.services.get(), write.id);
+    private EurekaInstance found(WriteRequest write) {
+        EurekaInstance target = applications.find(write.services.get(), write.id);
         if (target == null) {
             throw EurekaException.notFound();
         }

@@ -17,8 +17,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
@@ -68,6 +70,12 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
     private @Nullable Long overflowNanos;
 
     private long deltaVersion;
+
+    /** The result of the last catch-up. Any thread may read it. */
+    private volatile @Nullable CaughtUp caughtUp;
+
+    /** @param registryVersion that before the catch-up began */
+    private record CaughtUp(long registryVersion, long deltaVersion, long atNanos) {}
 
     private record Key(String application, String id) {}
 
@@ -130,9 +138,20 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
         return registryVersion.get();
     }
 
+    /** Like {@link #deltaVersion}, but a catch-up, which can take long, runs on the executor. Changes may expire a second late. */
+    CompletableFuture<Long> currentVersion(Executor worker) {
+        CaughtUp last = caughtUp;
+        return last != null
+                        && last.registryVersion == registryVersion.get()
+                        && nanos.getAsLong() - last.atNanos < TimeUnit.SECONDS.toNanos(1)
+                ? CompletableFuture.completedFuture(last.deltaVersion)
+                : CompletableFuture.supplyAsync(this::deltaVersion, worker);
+    }
+
     /** Catches up with the registry, and returns a number that rises whenever {@link #list} changes. Starts the tracking. */
     synchronized long deltaVersion() {
         tracking.set(true);
+        long version = registryVersion.get();
         if (allOutdated.getAndSet(false)) {
             Set<String> names = applications.names();
             names.addAll(known.keySet());
@@ -143,6 +162,7 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
             compare(application);
         }
         expire();
+        caughtUp = new CaughtUp(version, deltaVersion, nanos.getAsLong());
         return deltaVersion;
     }
 
@@ -181,9 +201,13 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
     @Override
     public void changed(String namespace, Set<String> services) {
         if (namespace.equals(Applications.NAMESPACE)) {
-            registryVersion.incrementAndGet();
-            if (tracking.get()) {
+            boolean tracked = tracking.get();
+            if (tracked) {
                 services.forEach(service -> outdated.add(EurekaInstance.application(service)));
+            }
+            // A catch-up that reads this version must find the outdated applications.
+            registryVersion.incrementAndGet();
+            if (tracked) {
                 schedule();
             }
         }
@@ -191,8 +215,8 @@ final class RecentChanges implements ServiceDirectory.ChangeListener {
 
     @Override
     public void replaced() {
-        registryVersion.incrementAndGet();
         allOutdated.set(true);
+        registryVersion.incrementAndGet();
         if (tracking.get()) {
             schedule();
         }

@@ -241,4 +241,37 @@ class EurekaTest extends OneNode {
         assertThat(status("DELETE", "apps/" + app + "/host:1")).isEqualTo(200);
         assertThat(get(path).toString()).doesNotContain("vip-" + app);
     }
+
+    @Test
+    void theListOfAVirtualAddressFollowsTheRegistrations() {
+        assertThat(hostsWithVip("vips/Shared-" + app)).isEmpty();
+
+        registerWithVips(app, "a", "x,Shared-" + app, "");
+        registerWithVips(app + "-2", "b", "Shared-" + app, "Secure-" + app);
+        assertThat(hostsWithVip("vips/Shared-" + app)).containsExactly("a", "b");
+        assertThat(hostsWithVip("vips/shared-" + app)).isEmpty();
+        assertThat(hostsWithVip("svips/Secure-" + app)).containsExactly("b");
+
+        registerWithVips(app, "a", "x", "");
+        assertThat(hostsWithVip("vips/Shared-" + app)).containsExactly("b");
+
+        assertThat(status("PUT", "apps/" + app + "-2/b/status?value=OUT_OF_SERVICE"))
+                .isEqualTo(200);
+        assertThat(get("vips/Shared-" + app).findValuesAsString("status")).containsExactly("OUT_OF_SERVICE");
+
+        assertThat(status("DELETE", "apps/" + app + "-2/b")).isEqualTo(200);
+        assertThat(hostsWithVip("vips/Shared-" + app)).isEmpty();
+    }
+
+    private void registerWithVips(String application, String host, String vips, String secureVips) {
+        String form = """
+                {"instance": {"instanceId": "%s", "hostName": "%1$s", "app": "%s", "ipAddr": "10.0.0.1", "status": "UP",
+                 "dataCenterInfo": {"name": "MyOwn"}, "vipAddress": "%s", "secureVipAddress": "%s"}}""".formatted(host, application, vips, secureVips);
+        assertThat(send("POST", "apps/" + application, form, "*/*").statusCode())
+                .isEqualTo(204);
+    }
+
+    private List<String> hostsWithVip(String path) {
+        return get(path).findValuesAsString("hostName");
+    }
 }

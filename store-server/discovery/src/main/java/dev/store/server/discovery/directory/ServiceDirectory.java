@@ -46,6 +46,11 @@ public interface ServiceDirectory {
         return 0;
     }
 
+    /** A revision after which an aspect of a namespace has not changed. Read it before the data. */
+    default long revision(String namespace, Aspect aspect) {
+        return revision(namespace);
+    }
+
     /** A revision after which no unknown service has changed. It stands in for the revision of a deleted service. */
     default long absentRevision(String namespace) {
         return 0;
@@ -82,6 +87,14 @@ public interface ServiceDirectory {
     /** The instances with an id, in all services and on all nodes. */
     default List<ResolvedInstance> withId(String namespace, String id) {
         return scan(namespace, instance -> instance.getId().equals(id));
+    }
+
+    /** The local instances of one service with an id, on all nodes. */
+    default List<ResolvedInstance> withId(String namespace, String service, String id) {
+        return scan(
+                namespace,
+                instance -> instance.getService().equals(service)
+                        && instance.getId().equals(id));
     }
 
     /** The instances, without the records of nodes, that have a check of this name. */

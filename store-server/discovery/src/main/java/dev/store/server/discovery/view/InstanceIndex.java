@@ -121,6 +121,11 @@ public final class InstanceIndex {
         return found;
     }
 
+    /** The instances of one service with an id. */
+    Set<InstanceKey> withId(String service, String id) {
+        return byId.subSet(new InstanceKey(service, "", id), new InstanceKey(service + '\0', "", id));
+    }
+
     /** Sorted keys, among which is the first instance of each node. The cost follows the number of nodes. */
     List<InstanceKey> firstOnEachHost() {
         List<InstanceKey> found = new ArrayList<>();

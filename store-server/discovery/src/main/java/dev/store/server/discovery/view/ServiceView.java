@@ -7,6 +7,7 @@ import dev.store.api.v1.ServiceSummary;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
+import dev.store.server.discovery.directory.Aspect;
 import dev.store.server.discovery.directory.Instances;
 import dev.store.server.discovery.directory.RoutedSubset;
 import dev.store.server.discovery.directory.ServiceDirectory;
@@ -61,6 +62,7 @@ public final class ServiceView implements RecordView {
     private final CacheBudget cache = new CacheBudget(memory::cacheBytes);
     private final ServiceHistory history =
             new ServiceHistory(Runtime.getRuntime().maxMemory() / 64);
+    private final AspectRevisions aspects = new AspectRevisions();
     private long heldBytes;
 
     /** No namespace that the view does not have has changed after this revision. */
@@ -102,6 +104,8 @@ public final class ServiceView implements RecordView {
             }
         }
         if (!affected.isEmpty()) {
+            aspects.mark(namespace, Aspect.DEFINITIONS);
+            aspects.commit(revision);
             listeners.forEach(listener -> listener.changed(namespace, affected));
         }
     }
@@ -218,6 +222,19 @@ public final class ServiceView implements RecordView {
                 : visible.index.find(by, name).stream()
                         .flatMap(key -> Stream.ofNullable(find(namespace, key)))
                         .toList();
+    }
+
+    List<LiveInstance> withId(String namespace, String service, String id) {
+        PublishedServices visible = published.get(namespace);
+        return visible == null
+                ? List.of()
+                : visible.index.withId(service, id).stream()
+                        .flatMap(key -> Stream.ofNullable(find(namespace, key)))
+                        .toList();
+    }
+
+    AspectRevisions aspects() {
+        return aspects;
     }
 
     /** See {@link ServiceDirectory#firstOnEachHost}. */
@@ -388,6 +405,8 @@ public final class ServiceView implements RecordView {
         memory.setHeldBytes(heldBytes + overrides.sizeBytes());
         absentRevision = revision;
         published = fresh;
+        aspects.markAll();
+        aspects.commit(revision);
         listeners.forEach(ServiceDirectory.ChangeListener::replaced);
     }
 
@@ -428,9 +447,15 @@ public final class ServiceView implements RecordView {
         for (RecordChange change : changes) {
             String service = RecordKey.parts(change.key(), 1).get(0);
             Set<InstanceKey> keys = changed.computeIfAbsent(service, name -> new HashSet<>());
-            if (change.kind() == RecordKind.INSTANCE
-                    || (change.kind() != RecordKind.SERVICE && service.equals(Instances.NODES))) {
-                keys.add(InstanceKey.of(change.key()));
+            if (change.kind() == RecordKind.SERVICE || change.kind() == RecordKind.INSTANCE) {
+                aspects.mark(namespace, Aspect.DEFINITIONS);
+            }
+            if (change.kind() != RecordKind.SERVICE) {
+                InstanceKey key = InstanceKey.of(change.key());
+                aspects.markHost(namespace, find(namespace, key));
+                if (change.kind() == RecordKind.INSTANCE || service.equals(Instances.NODES)) {
+                    keys.add(key);
+                }
             }
         }
         Set<InstanceKey> nodes = changed.get(Instances.NODES);
@@ -457,6 +482,11 @@ public final class ServiceView implements RecordView {
                 affected.add(name);
             }
         }
+        // The health of a service with failover targets decides which instances its callers get.
+        if (rerouted || affected.stream().anyMatch(visible.regional.withFailover()::contains)) {
+            aspects.mark(namespace, Aspect.DEFINITIONS);
+        }
+        aspects.commit(revision);
         visible.revision = revision;
         if (visible.isEmpty()) {
             absentRevision = revision;
@@ -499,7 +529,12 @@ public final class ServiceView implements RecordView {
             visible.absentRevision = revision;
             services.remove(name);
         }
+        boolean wasTroubled = visible.troubled.contains(name);
         visible.set(name, service, snapshot, keys);
+        if (wasTroubled || visible.troubled.contains(name)) {
+            aspects.mark(namespace, Aspect.TROUBLE);
+        }
+        keys.forEach(key -> aspects.markHost(namespace, find(namespace, key)));
     }
 
     private ServiceRecords records(Map<String, Map<String, ServiceRecords>> all, String namespace, ByteString key) {

@@ -3,6 +3,7 @@ package dev.store.server.discovery.view;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import dev.store.api.v1.InstanceRef;
+import dev.store.server.discovery.directory.Aspect;
 import dev.store.server.discovery.directory.Instances;
 import dev.store.server.discovery.directory.ResolvedInstance;
 import dev.store.server.discovery.directory.ResolvedService;
@@ -124,6 +125,11 @@ public record ServiceViewDirectory(ServiceView view, Purpose purpose) implements
     }
 
     @Override
+    public List<ResolvedInstance> withId(String namespace, String service, String id) {
+        return Lists.transform(view.withId(namespace, service, id), LiveInstance::known);
+    }
+
+    @Override
     public List<ResolvedInstance> withCheck(String namespace, String check) {
         return find(namespace, InstanceIndex.By.CHECK, check);
     }
@@ -165,6 +171,13 @@ public record ServiceViewDirectory(ServiceView view, Purpose purpose) implements
     @Override
     public long revision(String namespace) {
         return view.revision(namespace);
+    }
+
+    @Override
+    public long revision(String namespace, Aspect aspect) {
+        return aspect.equals(Aspect.ALL)
+                ? view.revision(namespace)
+                : view.aspects().revision(namespace, aspect);
     }
 
     @Override

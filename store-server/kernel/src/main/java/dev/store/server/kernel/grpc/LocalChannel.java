@@ -73,7 +73,7 @@ public final class LocalChannel implements AutoCloseable {
         authorizer = grpc.authorizer();
         String name = "local-" + UUID.randomUUID();
         services = grpc.startInProcess(name);
-        channel = InProcessChannelBuilder.forName(name).build();
+        channel = InProcessChannelBuilder.forName(name).disableRetry().build();
     }
 
     /** Returns a channel whose calls are authenticated as the client. */

@@ -46,9 +46,9 @@ public final class ReadinessInterceptor implements ServerInterceptor {
             ReplicaInfo info = replica.get();
             // A member that has state may be in the middle of an election. The call then waits for the new leader, as
             // it does on any other member.
-            open = info.ready() || info.appliedIndex() >= 0;
+            open = hasState(info);
             if (!open && !isKnownMemberList(call.getMethodDescriptor(), info)) {
-                throw new StoreException(ErrorCode.NOT_READY, notReadyReason(info));
+                throw notReady(info);
             }
         }
         if (lacksAccessControl.getAsBoolean()
@@ -58,6 +58,16 @@ public final class ReadinessInterceptor implements ServerInterceptor {
                     "member \"" + replica.get().name() + "\" serves no client until access control is enforced");
         }
         return next.startCall(call, headers);
+    }
+
+    /** Whether a member has state to serve. It never loses that. */
+    public static boolean hasState(ReplicaInfo info) {
+        return info.ready() || info.appliedIndex() >= 0;
+    }
+
+    /** The error of a member without state. */
+    public static StoreException notReady(ReplicaInfo info) {
+        return new StoreException(ErrorCode.NOT_READY, notReadyReason(info));
     }
 
     private static boolean isNodeStatusMethod(String method) {

@@ -17,6 +17,7 @@ import dev.store.server.kernel.grpc.LocalChannel;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
 import io.grpc.ClientInterceptors;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
@@ -48,9 +49,18 @@ public final class AdapterCalls implements AutoCloseable {
         channel = new LocalChannel(grpc);
     }
 
-    /** Returns a channel whose calls are authenticated as the sender of the request. */
+    /** Returns a channel whose calls are authenticated as the sender of the request. By default, its event loop gets their responses. */
     public Channel channelFor(ServiceRequestContext request) {
-        return ClientInterceptors.intercept(channel.as(client(request)), PermissionChecks.markOnCall(request));
+        return ClientInterceptors.intercept(channel.as(client(request)), new ClientInterceptor() {
+            @Override
+            public <Q, A> ClientCall<Q, A> interceptCall(
+                    MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                // Every gRPC call is authorized.
+                PermissionChecks.markChecked(request);
+                return next.newCall(
+                        method, options.getExecutor() == null ? options.withExecutor(request.eventLoop()) : options);
+            }
+        });
     }
 
     /** Makes a unary call. */

@@ -127,6 +127,14 @@ final class Http1Connection extends ChannelDuplexHandler {
             }
             begin(response);
         }
+        if (message instanceof HttpResponse && !(message instanceof LastHttpContent)) {
+            // Armeria asks for the body only when the headers have been written, which would take a system call and a
+            // packet of their own.
+            // If the connection has failed, the write of the body reports that.
+            var _ = context.write(message);
+            promise.trySuccess();
+            return;
+        }
         if (!(message instanceof LastHttpContent)) {
             var _ = context.write(message, promise);
             return;

@@ -7,11 +7,6 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessMode;
-import io.grpc.CallOptions;
-import io.grpc.Channel;
-import io.grpc.ClientCall;
-import io.grpc.ClientInterceptor;
-import io.grpc.MethodDescriptor;
 import io.netty.util.AttributeKey;
 
 /**
@@ -30,18 +25,6 @@ public final class PermissionChecks {
 
     static void markChecked(ServiceRequestContext request) {
         request.setAttr(CHECKED, true);
-    }
-
-    /** Marks a request as checked when a gRPC call is made for it, because every such call is authorized. */
-    static ClientInterceptor markOnCall(ServiceRequestContext request) {
-        return new ClientInterceptor() {
-            @Override
-            public <Q, A> ClientCall<Q, A> interceptCall(
-                    MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
-                markChecked(request);
-                return next.newCall(method, options);
-            }
-        };
     }
 
     /** Returns the response, but replaces a success with status 403 if no permission was checked. */

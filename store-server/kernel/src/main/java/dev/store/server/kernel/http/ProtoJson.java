@@ -82,12 +82,16 @@ public final class ProtoJson {
     private static HttpResponse send(ServiceRequestContext context, List<HttpData> parts) {
         int bytes = parts.stream().mapToInt(HttpData::length).sum();
         LargeHttpResponses.hold(context, bytes);
-        HttpResponseWriter out = HttpResponse.streaming();
-        // Fails if the client has disconnected.
-        boolean wanted = out.tryWrite(ResponseHeaders.builder(HttpStatus.OK)
+        ResponseHeaders headers = ResponseHeaders.builder(HttpStatus.OK)
                 .contentType(MediaType.JSON)
                 .contentLength(bytes)
-                .build());
+                .build();
+        if (parts.size() == 1) {
+            return HttpResponse.of(headers, parts.getFirst());
+        }
+        // A stream lets go of each part once it has been written. Writing fails if the client has disconnected.
+        HttpResponseWriter out = HttpResponse.streaming();
+        boolean wanted = out.tryWrite(headers);
         for (HttpData part : parts) {
             wanted = wanted && out.tryWrite(part);
         }

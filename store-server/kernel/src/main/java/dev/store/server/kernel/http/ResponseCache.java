@@ -15,22 +15,25 @@ import org.jspecify.annotations.Nullable;
  * @param <K> everything that selects and formats the response; its string form is taken as its size
  */
 public final class ResponseCache<K> {
-    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 32;
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 16;
     private static final int ENTRY_BYTES = 500;
+
+    /** All caches of a process share one budget. */
+    private static final Cache<Slot, Entry> ENTRIES = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(MAX_BYTES)
+            .weigher((Slot slot, Entry entry) ->
+                    ENTRY_BYTES + 2 * slot.key.toString().length() + (entry.body == null ? 0 : entry.body.sizeBytes()))
+            .build();
+
+    private record Slot(ResponseCache<?> owner, Object key) {}
 
     /** @param body null if the response is too large */
     private record Entry(long version, @Nullable EncodedBody body) {}
 
-    private final Cache<K, Entry> entries = CacheBuilder.newBuilder()
-            .concurrencyLevel(1)
-            .maximumWeight(MAX_BYTES)
-            .weigher((K key, Entry entry) ->
-                    ENTRY_BYTES + 2 * key.toString().length() + (entry.body == null ? 0 : entry.body.sizeBytes()))
-            .build();
-
     /** The response for a version of its data; null if it is not cached. */
     public @Nullable EncodedBody find(K key, long version) {
-        Entry entry = entries.getIfPresent(key);
+        Entry entry = ENTRIES.getIfPresent(new Slot(this, key));
         return entry != null && entry.version == version ? entry.body : null;
     }
 
@@ -40,10 +43,11 @@ public final class ResponseCache<K> {
      * @param version it must have been read before the data, so that a change during the encoding invalidates the result
      */
     public @Nullable EncodedBody build(K key, long version, Supplier<Iterator<HttpData>> chunks) {
-        Entry entry = entries.getIfPresent(key);
+        Slot slot = new Slot(this, key);
+        Entry entry = ENTRIES.getIfPresent(slot);
         if (entry == null || entry.version != version) {
             entry = new Entry(version, EncodedBody.of(chunks.get(), MAX_BYTES / 4));
-            entries.put(key, entry);
+            ENTRIES.put(slot, entry);
         }
         return entry.body;
     }

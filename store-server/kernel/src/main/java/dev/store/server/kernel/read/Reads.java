@@ -11,6 +11,8 @@ import dev.store.raft.storage.MemoryOnly;
 import dev.store.raft.storage.NotInMemoryException;
 import io.grpc.Context;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -41,6 +43,27 @@ public final class Reads {
     /** Reads the latest version of a scoped key. */
     public CompletableFuture<Keyspace.Newest> newest(ByteString scopedKey, ReadOptions options) {
         return fresh(options).thenCompose(revision -> here(() -> replica.newest(scopedKey)));
+    }
+
+    /** Reads the latest versions of a few scoped keys, all at one revision. */
+    public CompletableFuture<List<Keyspace.Newest>> newest(List<ByteString> scopedKeys, ReadOptions options) {
+        return fresh(options).thenCompose(_ -> here(() -> atOneRevision(scopedKeys)));
+    }
+
+    private List<Keyspace.Newest> atOneRevision(List<ByteString> scopedKeys) {
+        List<Keyspace.Newest> found = new ArrayList<>(scopedKeys.size());
+        for (ByteString key : scopedKeys) {
+            found.add(replica.newest(key));
+        }
+        if (found.getFirst().revision() == found.getLast().revision()) {
+            return found;
+        }
+        try (KeyspaceView view = replica.view()) {
+            return scopedKeys.stream()
+                    .map(key -> new Keyspace.Newest(
+                            view.revision(), view.get(key, 0).orElse(null)))
+                    .toList();
+        }
     }
 
     /** Runs a short read of one or two keys. The function may be invoked twice. */

@@ -2,9 +2,11 @@ package dev.store.server.kernel.records;
 
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Replica;
+import dev.store.raft.ReplicaInfo;
 import dev.store.raft.keyspace.imports.ImportEquivalent;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
+import dev.store.server.kernel.grpc.ReadinessInterceptor;
 import dev.store.server.kernel.grpc.UnaryResponses;
 import dev.store.server.kernel.read.CallDeadline;
 import dev.store.server.kernel.read.Reads;
@@ -23,6 +25,7 @@ public final class Records {
     private final Reads reads;
     private final RecordFeed feed;
     private final Duration timeout;
+    private volatile boolean hasState;
 
     /**
      * Creates the accessor.
@@ -55,6 +58,21 @@ public final class Records {
         return commit(command)
                 .thenCompose(
                         result -> feed.await(result.getRevision(), VIEW_TIMEOUT).handle((shown, late) -> result));
+    }
+
+    /**
+     * Like {@link #fresh}, for a protocol adapter that reads the views without a gRPC call. It fails with {@code NOT_READY} on a member
+     * without state, whose empty views would make clients drop everything that they know.
+     */
+    public CompletableFuture<Long> freshForClient(ReadOptions options) {
+        if (!hasState) {
+            ReplicaInfo info = replica.info();
+            if (!ReadinessInterceptor.hasState(info)) {
+                return CompletableFuture.failedFuture(ReadinessInterceptor.notReady(info));
+            }
+            hasState = true;
+        }
+        return fresh(options);
     }
 
     /** The revision that the views have reached. */

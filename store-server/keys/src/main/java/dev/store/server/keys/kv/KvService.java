@@ -204,6 +204,10 @@ public final class KvService implements BindableService {
         int maxOperations =
                 caller.via().equals(ConsulKeys.INTERFACE) ? ConsulKeys.TXN_OPERATIONS : Limits.TXN_OPERATIONS;
         boolean writes = TxnRequests.check(request.getTxn(), maxOperations);
+        MultiGet gets = writes ? null : MultiGet.of(request.getTxn());
+        if (gets != null) {
+            return gets.read(reads, headers, caller.namespace(), request.getRead());
+        }
         if (!writes) {
             return reads.large(
                     request.getRead(),

@@ -49,17 +49,17 @@ final class DeletionPlanner {
     }
 
     /**
-     * The stages, in order. Lock queues go before the leases, so that a waiter does not inherit a lock, and znodes before the
-     * services that mirror them. Approval rules protect the rest until the end.
+     * The stages, in order. Lock queues go before the leases, so that a waiter does not inherit a lock. So do instances, which would
+     * otherwise all fail first. Those that mirror znodes return until the znodes are gone. Approval rules protect the rest until the end.
      */
     static final List<Function<DeletionPlanner, Step>> STAGES = List.of(
             planner -> planner.records(1, RecordKind.LOCK_WAITER, RecordKind.LOCK_OWNER),
+            DeletionPlanner::instances,
             DeletionPlanner::leases,
             planner -> planner.records(1, RecordKind.BARRIER, RecordKind.BARRIER_PARTY),
             DeletionPlanner::keys,
             DeletionPlanner::znodes,
-            planner -> planner.records(
-                    3, RecordKind.INSTANCE, RecordKind.HEARTBEAT, RecordKind.CHECK, RecordKind.OVERRIDE),
+            DeletionPlanner::instances,
             DeletionPlanner::services,
             planner -> planner.records(0, RecordKind.CHANGE_REQUEST, RecordKind.CHANGE_CONTENT),
             planner -> planner.records(
@@ -262,5 +262,9 @@ final class DeletionPlanner {
             }
         }
         return new Page(keys, false);
+    }
+
+    private Step instances() {
+        return records(3, RecordKind.INSTANCE, RecordKind.HEARTBEAT, RecordKind.CHECK, RecordKind.OVERRIDE);
     }
 }

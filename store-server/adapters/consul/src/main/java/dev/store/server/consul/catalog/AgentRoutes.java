@@ -15,7 +15,6 @@ import dev.store.server.consul.protocol.ConsulException;
 import dev.store.server.consul.protocol.ConsulJson;
 import dev.store.server.consul.protocol.ConsulResponse;
 import dev.store.server.consul.request.ConsulBackend;
-import dev.store.server.consul.request.ConsulPermissions;
 import dev.store.server.consul.request.ConsulRequest;
 import dev.store.server.consul.request.ConsulRoutes;
 import dev.store.server.consul.request.InstanceIdLookup;
@@ -61,23 +60,11 @@ public final class AgentRoutes {
                 .get("agent/health/service/name/", this::healthOfName);
     }
 
-    /** The instances of the caller's host that the caller may read. */
-    private static CompletableFuture<List<InstanceState>> ownInstances(
-            ConsulRequest request, ConsulPermissions permissions) {
-        return ServiceReads.some(
-                        request,
-                        request.readOptions(),
-                        permissions,
-                        state -> InstanceIdLookup.isOwn(state, request.callerAddress())
-                                && permissions.allows(READ, state.getInstance().getService()))
-                .thenApply(ServiceReads.Result::instances);
-    }
-
     private static CompletableFuture<ConsulResponse> services(ConsulRequest request) {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.SERVICE);
         return request.backend()
                 .requireSomeService(request)
-                .thenCompose(permissions -> ownInstances(request, permissions))
+                .thenCompose(permissions -> ServiceReads.ofAgent(request, permissions))
                 .thenApply(ownInstances -> byId(
                         ownInstances,
                         "ID",
@@ -89,19 +76,22 @@ public final class AgentRoutes {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
         return request.backend()
                 .requireSomeService(request)
-                .thenCompose(permissions -> ownInstances(request, permissions).thenApply(ownInstances -> {
-                    ResolvedInstance node =
-                            request.backend().services().node(permissions.namespace(), request.callerAddress());
-                    List<InstanceState> owners = ownInstances;
-                    if (node != null && (!ownInstances.isEmpty() || permissions.allows(READ, Instances.NODES))) {
-                        owners = new ConcatenatedList<>(List.of(ownInstances, List.of(node.state())));
-                    }
-                    return byId(
-                            owners,
-                            "CheckID",
-                            filter.and(check -> !ConsulCheckJson.id(check).equals(Nodes.CHECK)),
-                            state -> outputs.checks(permissions.namespace(), state));
-                }));
+                .thenCompose(permissions -> ServiceReads.ofAgent(request, permissions)
+                        .thenApply(ownInstances -> {
+                            ResolvedInstance node =
+                                    request.backend().services().node(permissions.namespace(), request.callerAddress());
+                            List<InstanceState> owners = ownInstances;
+                            if (node != null
+                                    && (!ownInstances.isEmpty() || permissions.allows(READ, Instances.NODES))) {
+                                owners = new ConcatenatedList<>(List.of(ownInstances, List.of(node.state())));
+                            }
+                            return byId(
+                                    owners,
+                                    "CheckID",
+                                    filter.and(
+                                            check -> !ConsulCheckJson.id(check).equals(Nodes.CHECK)),
+                                    state -> outputs.checks(permissions.namespace(), state));
+                        }));
     }
 
     private static ConsulResponse byId(

@@ -16,6 +16,7 @@ import dev.store.server.consul.request.ConsulRequest;
 import dev.store.server.consul.request.ConsulRoutes;
 import dev.store.server.consul.request.LocalLockState;
 import dev.store.server.consul.request.ServiceReads;
+import dev.store.server.discovery.directory.Aspect;
 import dev.store.server.discovery.directory.Instances;
 import dev.store.server.kernel.admission.WorkClass;
 import dev.store.server.kernel.collections.ConcatenatedList;
@@ -28,6 +29,7 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.NullNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -40,8 +42,8 @@ public final class CatalogRoutes {
     private static final List<String> STATES =
             List.of("any", "passing", "warning", "critical", "unknown", "maintenance");
 
-    /** A node can be named by a prefix of its id that is at least this long. */
-    private static final int ID_PREFIX_MIN = 2;
+    /** A node can be named by the start of its id, which is a UUID. */
+    private static final Pattern ID_PREFIX = Pattern.compile("(?i)[0-9a-f][0-9a-f-]{1,35}");
 
     private final ListCache lists = new ListCache();
 
@@ -72,7 +74,7 @@ public final class CatalogRoutes {
                         "health/connect/",
                         request -> service(request, "health/connect", FilterType.HEALTH, ConsulInstanceJson::health))
                 .get("health/checks/", this::checksOfService)
-                .get("health/node/", CatalogRoutes::checksOfNode)
+                .get("health/node/", this::checksOfNode)
                 .get("health/state/", this::checksInState);
     }
 
@@ -127,24 +129,17 @@ public final class CatalogRoutes {
                 .withIndex(found.index(known));
     }
 
-    /** Responds with a list of the whole namespace. */
+    /** Responds with a list that depends only on one aspect of the namespace. */
     private CompletableFuture<ConsulResponse> all(
             ConsulRequest request,
+            Aspect aspect,
             Read source,
             boolean withOwnNode,
             BiFunction<ServiceReads.Result, Long, ConsulResponse> render) {
         BlockingQueries.Query query =
                 (read, known) -> source.of(request, read).thenApply(found -> render.apply(found, known));
         return BlockingQueries.execute(
-                request, ServiceReads.changes(request), lists.ofCatalog(request, withOwnNode, query));
-    }
-
-    private static CompletableFuture<ConsulResponse> ofNode(
-            ConsulRequest request, Read source, BiFunction<ServiceReads.Result, Long, ConsulResponse> render) {
-        return BlockingQueries.execute(
-                request,
-                ServiceReads.changes(request),
-                (read, known) -> source.of(request, read).thenApply(found -> render.apply(found, known)));
+                request, ServiceReads.changes(request, aspect), lists.ofCatalog(request, aspect, withOwnNode, query));
     }
 
     /** The names of services, with the tags of their instances. */
@@ -153,6 +148,7 @@ public final class CatalogRoutes {
         boolean filtered = request.params().has("filter");
         return all(
                 request,
+                Aspect.DEFINITIONS,
                 ServiceReads::all,
                 /* withOwnNode= */ false,
                 (found, known) -> ConsulResponse.json(found.estimatedBytes(), () -> {
@@ -193,6 +189,7 @@ public final class CatalogRoutes {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.NODE);
         return all(
                 request,
+                Aspect.DEFINITIONS,
                 ServiceReads::nodes,
                 /* withOwnNode= */ true,
                 (found, known) -> list(
@@ -216,16 +213,20 @@ public final class CatalogRoutes {
     private static CompletableFuture<ServiceReads.Result> readNode(
             ConsulRequest request, ReadOptions read, String name) {
         return ServiceReads.onNode(request, read, name).thenCompose(found -> {
-            if (named(request, found, name).isPresent() || name.length() < ID_PREFIX_MIN) {
+            if (named(request, found, name).isPresent() || !mayBeId(name)) {
                 return CompletableFuture.completedFuture(found);
             }
             return ServiceReads.all(request, LocalLockState.LOCAL);
         });
     }
 
+    private static boolean mayBeId(String name) {
+        return ID_PREFIX.matcher(name).matches();
+    }
+
     private static @Nullable CatalogNode byNameOrId(ConsulRequest request, ServiceReads.Result found, String name) {
         CatalogNode named = named(request, found, name).orElse(null);
-        if (named != null || name.length() < ID_PREFIX_MIN) {
+        if (named != null || !mayBeId(name)) {
             return named;
         }
         List<CatalogNode> matching =
@@ -233,12 +234,14 @@ public final class CatalogRoutes {
         return matching.size() == 1 ? matching.get(0) : null;
     }
 
-    private static CompletableFuture<ConsulResponse> node(ConsulRequest request, boolean list) {
+    private CompletableFuture<ConsulResponse> node(ConsulRequest request, boolean list) {
         String name = request.name("node name");
         ConsulFilter filter = ConsulFilter.of(request, FilterType.SERVICE);
-        return ofNode(
+        return all(
                 request,
+                mayBeId(name) ? Aspect.DEFINITIONS : Aspect.ofHost(name),
                 (_, read) -> readNode(request, read, name),
+                /* withOwnNode= */ true,
                 (found, known) -> ConsulResponse.json(found.estimatedBytes(), () -> {
                             CatalogNode node = byNameOrId(request, found, name);
                             if (node == null) {
@@ -292,12 +295,14 @@ public final class CatalogRoutes {
                 found -> checks(request, List.of(), onWantedNodes(request, found), List.of(), filter));
     }
 
-    private static CompletableFuture<ConsulResponse> checksOfNode(ConsulRequest request) {
+    private CompletableFuture<ConsulResponse> checksOfNode(ConsulRequest request) {
         String name = request.name("node name");
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
-        return ofNode(
+        return all(
                 request,
+                Aspect.ofHost(name),
                 (_, read) -> ServiceReads.onNode(request, read, name),
+                /* withOwnNode= */ true,
                 (found, known) -> list(
                         found,
                         known,
@@ -319,6 +324,7 @@ public final class CatalogRoutes {
         boolean passing = status.equals("any") || status.equals("passing");
         return all(
                 request,
+                passing ? Aspect.ALL : Aspect.TROUBLE,
                 passing ? ServiceReads::all : ServiceReads::troubled,
                 /* withOwnNode= */ passing,
                 (found, known) -> list(

@@ -1,6 +1,5 @@
 package dev.store.server.consul.catalog;
 
-import com.google.common.base.Suppliers;
 import dev.store.api.v1.ReadOptions;
 import dev.store.server.consul.model.ServiceDefinitionTranslator;
 import dev.store.server.consul.protocol.ConsulQueryParams;
@@ -9,16 +8,14 @@ import dev.store.server.consul.request.BlockingQueries;
 import dev.store.server.consul.request.ConsulRequest;
 import dev.store.server.consul.request.LocalLockState;
 import dev.store.server.consul.request.ServiceReads;
+import dev.store.server.discovery.directory.Aspect;
 import dev.store.server.kernel.http.EncodedBody;
-import dev.store.server.kernel.http.JsonChunks;
 import dev.store.server.kernel.http.ResponseCache;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
 
 /** Caches encoded lists until their services change, because building one costs more than the rest of the request. */
 final class ListCache {
@@ -52,11 +49,12 @@ final class ListCache {
      *
      * @param withOwnNode whether the list has the caller's host
      */
-    BlockingQueries.Query ofCatalog(ConsulRequest request, boolean withOwnNode, BlockingQueries.Query query) {
+    BlockingQueries.Query ofCatalog(
+            ConsulRequest request, Aspect aspect, boolean withOwnNode, BlockingQueries.Query query) {
         return cached(
                 request,
                 () -> List.of(request.backend().replicaInfo().members(), withOwnNode ? request.callerAddress() : ""),
-                read -> ServiceReads.lastChange(request, read),
+                read -> ServiceReads.lastChange(request, read, aspect),
                 query);
     }
 
@@ -86,16 +84,8 @@ final class ListCache {
             return query.execute(LocalLockState.LOCAL, known)
                     .thenCompose(response -> key == null || !key.context.equals(context.get())
                             ? response.completed()
-                            : response.compute(request.context(), () -> encoded(request, key, now.index(), response)));
+                            : response.withIndex(now.index(known)).cached(request.context(), lists, key, now.index()));
         });
-    }
-
-    private ConsulResponse encoded(ConsulRequest request, Key key, long version, ConsulResponse response) {
-        Supplier<JsonNode> tree = Suppliers.memoize(Objects.requireNonNull(response.json())::get)::get;
-        EncodedBody body = lists.build(key, version, () -> new JsonChunks(tree.get(), false));
-        return body == null
-                ? response.withJson(tree.get())
-                : ConsulResponse.serializedJson(body.plain(request.context())).withIndex(response.index());
     }
 
     private static Key key(ConsulRequest request, Object context) {

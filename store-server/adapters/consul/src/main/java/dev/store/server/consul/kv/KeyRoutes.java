@@ -3,7 +3,6 @@ package dev.store.server.consul.kv;
 import com.google.protobuf.ByteString;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
-import dev.store.api.v1.KeySelector;
 import dev.store.server.consul.model.CompanionKeys;
 import dev.store.server.consul.model.KeyOp;
 import dev.store.server.consul.model.KeyOp.Verb;
@@ -30,6 +29,7 @@ public final class KeyRoutes {
     private static final int MAX_VALUE_BYTES = 512 << 10;
 
     private final BlockingIndexCache indexes = new BlockingIndexCache();
+    private final KeyListCache lists = new KeyListCache();
 
     public void add(ConsulRoutes routes) {
         routes.add("kv/", EnumSet.of(HttpMethod.GET, HttpMethod.PUT, HttpMethod.DELETE), this::handle)
@@ -55,40 +55,40 @@ public final class KeyRoutes {
         return switch (request.method().name()) {
             case "PUT" -> put(request, key);
             case "DELETE" -> delete(request, key);
-            default -> get(request, key, all);
+            default -> all ? list(request, key) : get(request, key);
         };
     }
 
-    private CompletableFuture<ConsulResponse> get(ConsulRequest request, ByteString key, boolean all) {
-        if (all) {
-            return get(request, key, true, List.of(CompanionKeys.prefix(key)));
-        }
-        return request.backend()
-                .permissions(request)
-                .thenCompose(permissions -> get(request, key, false, permissions.selectors(key)));
+    private CompletableFuture<ConsulResponse> get(ConsulRequest request, ByteString key) {
+        BlockingIndexCache.Selection selected = new BlockingIndexCache.Selection(request.namespace(), key, false);
+        return BlockingQueries.execute(
+                request,
+                KvChangeWatch.ofKey(request, indexes, selected),
+                (read, known) -> KvEntries.readKey(request, read, key).thenApply(entries -> {
+                    // Clients use the index of a key and its ModifyIndex interchangeably.
+                    boolean exists = !entries.all().isEmpty();
+                    long index = indexes.of(selected, BlockingIndexCache.ReadSummary.of(entries), exists ? 0 : known);
+                    return render(request, key, entries).withIndex(exists ? entries.modifyIndex() : index);
+                }));
     }
 
-    private CompletableFuture<ConsulResponse> get(
-            ConsulRequest request, ByteString key, boolean all, List<KeySelector> keys) {
+    private CompletableFuture<ConsulResponse> list(ConsulRequest request, ByteString prefix) {
         boolean keysOnly = request.params().has("keys");
-        BlockingIndexCache.Selection selected = new BlockingIndexCache.Selection(request.namespace(), key, all);
-        BlockingQueries.Watch watch = all
-                ? KvChangeWatch.ofPrefix(request, indexes, selected)
-                : KvChangeWatch.ofKey(request, indexes, selected, keys);
-        return BlockingQueries.execute(request, watch, (read, known) -> {
-            CompletableFuture<KvEntries> found = keys.size() == 1
-                    ? KvEntries.read(request, read, keys.get(0), keysOnly)
-                    : KvEntries.readParts(request, read, keys);
-            return found.thenApply(entries -> {
-                if (!all) {
-                    entries.keep(key);
-                }
-                // Clients use the index of a key and its ModifyIndex interchangeably.
-                boolean oneKey = !all && !entries.all().isEmpty();
-                long index = indexes.of(selected, BlockingIndexCache.ReadSummary.of(entries), oneKey ? 0 : known);
-                return render(request, key, entries).withIndex(Math.max(entries.modifyIndex(), oneKey ? 0 : index));
-            });
-        });
+        KeyListCache.Key key =
+                new KeyListCache.Key(request.namespace(), prefix, keysOnly, keysOnly ? separator(request) : "");
+        BlockingIndexCache.Selection selected = new BlockingIndexCache.Selection(request.namespace(), prefix, true);
+        return BlockingQueries.execute(
+                request,
+                KvChangeWatch.ofPrefix(request, indexes, selected),
+                (read, known) -> lists.list(request, read, key, entries -> render(request, prefix, entries))
+                        .thenApply(found -> found.response()
+                                .withIndex(
+                                        Math.max(found.modifyIndex(), indexes.of(selected, found.summary(), known)))));
+    }
+
+    /** Consul also accepts the misspelling of its early versions. */
+    private static String separator(ConsulRequest request) {
+        return request.params().text(request.params().has("separator") ? "separator" : "seperator");
     }
 
     private static ConsulResponse render(ConsulRequest request, ByteString key, KvEntries entries) {
@@ -98,9 +98,7 @@ public final class KeyRoutes {
             return ConsulResponse.empty(404);
         }
         if (names) {
-            // Consul also accepts the misspelling of its early versions.
-            String separator = request.params().text(request.params().has("separator") ? "separator" : "seperator");
-            return ConsulResponse.json(entries.estimatedBytes(), () -> names(key, separator, entries));
+            return ConsulResponse.json(entries.estimatedBytes(), () -> names(key, separator(request), entries));
         }
         if (request.params().has("raw") && !request.params().has("recurse")) {
             return ConsulResponse.bytes(HttpData.wrap(

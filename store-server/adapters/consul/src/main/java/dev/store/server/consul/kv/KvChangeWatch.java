@@ -83,18 +83,22 @@ public final class KvChangeWatch implements StreamObserver<WatchResponse> {
 
     /** Watches one key, whose index may be lower than the revision of its last change. */
     static BlockingQueries.Watch ofKey(
-            ConsulRequest request,
-            BlockingIndexCache indexes,
-            BlockingIndexCache.Selection key,
-            List<KeySelector> parts) {
-        BlockingQueries.Watch watch = new Query(request, indexes, key, false).watch(parts);
+            ConsulRequest request, BlockingIndexCache indexes, BlockingIndexCache.Selection key) {
+        Query query = new Query(request, indexes, key, false);
         return (index, changed) -> {
-            var _ = request.lockState()
+            CompletableFuture<Long> seen = request.lockState()
                     .seenRevision(request, key.selected(), index)
-                    .whenComplete((seen, failure) -> {
+                    .exceptionally(_ -> index);
+            var _ = request.backend()
+                    .permissions(request)
+                    .thenAcceptBoth(seen, (permissions, from) -> {
                         if (!changed.isDone()) {
-                            watch.start(failure == null ? seen : index, changed);
+                            query.watch(permissions.selectors(key.selected())).start(from, changed);
                         }
+                    })
+                    .exceptionally(failure -> {
+                        changed.completeExceptionally(failure);
+                        return null;
                     });
         };
     }

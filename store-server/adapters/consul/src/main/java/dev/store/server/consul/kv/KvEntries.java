@@ -8,6 +8,8 @@ import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
 import dev.store.api.v1.RangeResult;
 import dev.store.api.v1.ReadOptions;
+import dev.store.api.v1.Txn;
+import dev.store.api.v1.TxnOp;
 import dev.store.api.v1.TxnRequest;
 import dev.store.server.consul.model.CompanionKeys;
 import dev.store.server.consul.model.KvEntry;
@@ -54,21 +56,25 @@ final class KvEntries {
         return new KvEntries().page(request, read, range);
     }
 
-    /** Reads a key and its companion keys as separate ranges of one transaction. */
-    static CompletableFuture<KvEntries> readParts(ConsulRequest request, ReadOptions read, List<KeySelector> parts) {
+    /** Reads a key with its flags and its holder. */
+    static CompletableFuture<KvEntries> readKey(ConsulRequest request, ReadOptions read, ByteString key) {
         TxnRequest.Builder storeRequest =
                 TxnRequest.newBuilder().setNamespace(request.namespace()).setRead(read);
-        parts.forEach(keys ->
-                storeRequest.getTxnBuilder().addThenBuilder().getRangeBuilder().setKeys(keys));
-        return request.call(KVGrpc.getTxnMethod(), storeRequest.build()).thenApply(response -> {
-            KvEntries entries = new KvEntries();
-            entries.revision = response.getHeader().getRevision();
-            response.getResult()
-                    .getResultsList()
-                    .forEach(part -> part.getRange().getEntriesList().forEach(entries::add));
-            LargeHttpResponses.need(request.context(), entries.estimatedBytes());
-            return entries;
-        });
+        Txn.Builder txn = Txn.newBuilder();
+        for (ByteString part : List.of(key, CompanionKeys.meta(key), CompanionKeys.holder(key))) {
+            txn.addThen(TxnOp.newBuilder().setRange(Range.newBuilder().setKeys(CompanionKeys.only(part))));
+        }
+        storeRequest.setTxn(txn);
+        return request.callWithoutDeadline(KVGrpc.getTxnMethod(), storeRequest.build())
+                .thenApply(response -> {
+                    KvEntries entries = new KvEntries();
+                    entries.revision = response.getHeader().getRevision();
+                    response.getResult()
+                            .getResultsList()
+                            .forEach(part -> part.getRange().getEntriesList().forEach(entries::add));
+                    LargeHttpResponses.need(request.context(), entries.estimatedBytes());
+                    return entries;
+                });
     }
 
     private CompletableFuture<KvEntries> page(ConsulRequest request, ReadOptions read, Range range) {
@@ -79,7 +85,8 @@ final class KvEntries {
                 .build();
         return request.call(KVGrpc.getRangeMethod(), storeRequest).thenCompose(response -> {
             RangeResult result = response.getResult();
-            revision = Math.max(result.getRevision(), response.getHeader().getRevision());
+            // The header of a later page has the current revision, but all pages show that of the first.
+            revision = result.getRevision();
             result.getEntriesList().forEach(this::add);
             if (result.getContinuation().isEmpty()) {
                 LargeHttpResponses.need(request.context(), estimatedBytes());
@@ -108,31 +115,28 @@ final class KvEntries {
     }
 
     private void add(KeyValue entry) {
-        collect(found, entry);
-        if (!CompanionKeys.isHidden(entry.getKey())) {
+        if (collect(found, entry)) {
             bytes += entry.getKey().size() + entry.getValue().size();
             newestModRevision =
                     Math.max(newestModRevision, Math.max(entry.getModRevision(), entry.getImportRevision()));
         }
     }
 
-    /** Adds a stored key to the entries. A companion key must come after its key, and becomes a part of that entry. */
-    static void collect(Map<ByteString, KvEntry> entries, KeyValue stored) {
+    /** Adds a stored key to the entries. A companion key must come after its key, and becomes a part of that entry. Returns whether it is an entry itself. */
+    static boolean collect(Map<ByteString, KvEntry> entries, KeyValue stored) {
         ByteString key = stored.getKey();
         if (!CompanionKeys.isHidden(key)) {
             entries.put(key, new KvEntry(stored));
-        } else if (!key.startsWith(CompanionKeys.SESSIONS)) {
+            return true;
+        }
+        if (!key.startsWith(CompanionKeys.SESSIONS)) {
             entries.computeIfPresent(CompanionKeys.of(key), (of, known) -> known.with(stored));
         }
+        return false;
     }
 
     Collection<KvEntry> all() {
         return found.values();
-    }
-
-    /** Discards all entries except the one with this key. */
-    void keep(ByteString key) {
-        found.keySet().removeIf(other -> !other.equals(key));
     }
 
     /** The highest {@code ModifyIndex}; 0 if there are no entries. */

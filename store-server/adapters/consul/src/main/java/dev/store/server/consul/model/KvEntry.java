@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.KeyValue;
 import dev.store.server.consul.protocol.ConsulJson;
 import java.math.BigInteger;
-import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -72,11 +71,12 @@ public record KvEntry(
     public ObjectNode json(boolean value) {
         ObjectNode json = ConsulJson.object()
                 .put("LockIndex", lockIndex)
-                .put("Key", entry.getKey().toStringUtf8())
-                .put("Flags", new BigInteger(Long.toUnsignedString(flags)));
+                .put("Key", entry.getKey().toStringUtf8());
+        json.set(
+                "Flags",
+                flags >= 0 ? json.numberNode(flags) : json.numberNode(new BigInteger(Long.toUnsignedString(flags))));
         if (value && !entry.getValue().isEmpty()) {
-            json.put(
-                    "Value", Base64.getEncoder().encodeToString(entry.getValue().toByteArray()));
+            json.put("Value", entry.getValue().toByteArray());
         } else {
             json.putNull("Value");
         }

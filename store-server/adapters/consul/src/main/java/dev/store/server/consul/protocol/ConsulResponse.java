@@ -1,13 +1,17 @@
 package dev.store.server.consul.protocol;
 
+import com.google.common.base.Suppliers;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.server.ServiceRequestContext;
+import dev.store.server.kernel.http.EncodedBody;
 import dev.store.server.kernel.http.JsonChunks;
 import dev.store.server.kernel.http.LargeHttpResponses;
 import dev.store.server.kernel.http.ListBody;
+import dev.store.server.kernel.http.ResponseCache;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +94,18 @@ public record ConsulResponse(
         Supplier<ConsulResponse> serialized = () -> new ConsulResponse(
                 status, null, ListBody.of(new JsonChunks(tree.get(), pretty)), type, 0, index, headers);
         return compute(request, serialized);
+    }
+
+    /** Serializes the JSON body into a cache, unless it is there or is too large for it. */
+    public <K> CompletableFuture<ConsulResponse> cached(
+            ServiceRequestContext request, ResponseCache<K> cache, K key, long version) {
+        Supplier<JsonNode> tree = Suppliers.memoize(Objects.requireNonNull(json)::get)::get;
+        return compute(request, () -> {
+            EncodedBody encoded = cache.build(key, version, () -> new JsonChunks(tree.get(), false));
+            return encoded == null
+                    ? withJson(tree.get())
+                    : serializedJson(encoded.plain(request)).withIndex(index);
+        });
     }
 
     /** Runs work that is proportional to the body: on this thread, unless the body is large. */

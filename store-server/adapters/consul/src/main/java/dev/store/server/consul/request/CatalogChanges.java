@@ -1,5 +1,6 @@
 package dev.store.server.consul.request;
 
+import dev.store.server.discovery.directory.Aspect;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.kernel.records.ChangeFanOut;
 import java.util.Set;
@@ -16,10 +17,10 @@ final class CatalogChanges implements ServiceDirectory.ChangeListener {
         this.waiters = new ChangeFanOut<>(executor, this::wake, this::wakeAll);
     }
 
-    /** Completes the future, on the executor, once the namespace has a change after the index. */
-    void await(String namespace, long index, CompletableFuture<Long> changed, Executor executor) {
+    /** Completes the future, on the executor, once an aspect of the namespace has a change after the index. */
+    void await(String namespace, Aspect aspect, long index, CompletableFuture<Long> changed, Executor executor) {
         Runnable check = () -> {
-            long revision = services.revision(namespace);
+            long revision = services.revision(namespace, aspect);
             if (revision > index) {
                 executor.execute(() -> changed.complete(revision));
             }

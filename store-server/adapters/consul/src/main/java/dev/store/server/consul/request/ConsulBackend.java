@@ -2,6 +2,8 @@ package dev.store.server.consul.request;
 
 import com.google.common.net.HostAndPort;
 import com.google.protobuf.ByteString;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.AccessMode;
@@ -19,6 +21,8 @@ import dev.store.raft.access.AccessTable;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.raft.keyspace.History;
+import dev.store.raft.keyspace.KeyRange;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.authz.LeaseAccess;
 import dev.store.raft.keyspace.request.Requests;
@@ -30,6 +34,7 @@ import dev.store.server.discovery.directory.Instances;
 import dev.store.server.discovery.directory.ResolvedInstance;
 import dev.store.server.discovery.directory.ResolvedService;
 import dev.store.server.discovery.directory.ServiceDirectory;
+import dev.store.server.discovery.directory.ServiceIndex;
 import dev.store.server.discovery.regions.RegionView;
 import dev.store.server.kernel.auth.VisibleLeases;
 import dev.store.server.kernel.collections.ConcatenatedList;
@@ -73,6 +78,7 @@ public final class ConsulBackend {
     private final ServiceDirectory services;
     private final RegionView regions;
     private final CatalogChanges changes;
+    private final ServiceIndex byAgent;
 
     public ConsulBackend(AdapterCalls calls, ServerContext context, ServiceDirectory services, RegionView regions) {
         this.regions = regions;
@@ -80,7 +86,13 @@ public final class ConsulBackend {
         this.context = context;
         this.services = services;
         this.changes = new CatalogChanges(services, context.threads().watches());
+        this.byAgent = new ServiceIndex(services, InstanceIdLookup::agents);
         services.addListener(changes);
+    }
+
+    /** The services by the hosts whose agents list their instances. */
+    ServiceIndex byAgent() {
+        return byAgent;
     }
 
     CatalogChanges changes() {
@@ -185,7 +197,7 @@ public final class ConsulBackend {
 
     /** Completes with the revision of the service view, once the view is as fresh as the options require. */
     CompletableFuture<Long> awaitFresh(ConsulRequest request, ReadOptions read) {
-        return request.onEventLoop(context.records().fresh(read));
+        return request.onEventLoop(context.records().freshForClient(read));
     }
 
     /** This member's knowledge of the cluster. */
@@ -235,6 +247,31 @@ public final class ConsulBackend {
             keys.forEach(key ->
                     view.get(scope.key(key), 0).ifPresent(stored -> found.put(key, stored.toKeyValue(key, true))));
             return found;
+        }));
+    }
+
+    /**
+     * Completes with whether the history proves that no key with a prefix has changed after one revision, up to and including another.
+     * The cost follows the number of those revisions.
+     */
+    public CompletableFuture<Boolean> isUnchanged(ConsulRequest request, ByteString prefix, long after, long through) {
+        if (through <= after) {
+            return CompletableFuture.completedFuture(true);
+        }
+        KeyRange range = KeyRange.prefix(Scope.user(namespace(request)).key(prefix));
+        History history = context.replica().history();
+        return request.onEventLoop(context.reads().pool().submit(() -> {
+            try {
+                History.HistoryPage page = history.read(after + 1, through, range, 1, /* withPrevious= */ false);
+                return page.revisions().isEmpty()
+                        && page.throughRevision() >= through
+                        && history.importMarks().historyStart(range) <= after;
+            } catch (StoreException e) {
+                if (e.code() != ErrorCode.COMPACTED) {
+                    throw e;
+                }
+                return false;
+            }
         }));
     }
 

@@ -208,7 +208,7 @@ public record ConsulRequest(
      * Makes a unary read without a deadline. The member times reads out itself, and a deadline would add 5% to the cost
      * of a resolve.
      */
-    <Q, A> CompletableFuture<A> callWithoutDeadline(MethodDescriptor<Q, A> method, Q request) {
+    public <Q, A> CompletableFuture<A> callWithoutDeadline(MethodDescriptor<Q, A> method, Q request) {
         return AdapterCalls.call(store.newCall(method, options()), request);
     }
 

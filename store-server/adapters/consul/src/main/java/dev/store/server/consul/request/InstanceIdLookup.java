@@ -64,11 +64,16 @@ public record InstanceIdLookup(ServiceDirectory services, ConsulPermissions perm
 
     /** Whether the agent on a host would list an instance as its own. */
     public static boolean isOwn(InstanceState state, String host) {
+        return agents(state).anyMatch(host::equals);
+    }
+
+    /** The hosts whose agents would list an instance as their own. */
+    static Stream<String> agents(InstanceState state) {
         Instance instance = state.getInstance();
         return switch (StoredFields.source(instance)) {
-            case StoredFields.AGENT -> Instances.host(instance).equals(host);
-            case StoredFields.CATALOG -> false;
-            default -> state.getFromAddress().equals(host) || instance.getNode().equals(host);
+            case StoredFields.AGENT -> Stream.of(Instances.host(instance));
+            case StoredFields.CATALOG -> Stream.empty();
+            default -> Stream.of(state.getFromAddress(), instance.getNode());
         };
     }
 

@@ -1,5 +1,6 @@
 package dev.store.server.consul.request;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import dev.store.api.Limits;
 import dev.store.api.v1.AccessKind;
@@ -14,6 +15,7 @@ import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.KeyRange;
+import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.ScopedKey;
@@ -98,12 +100,20 @@ public final class LocalLockState {
      */
     public CompletableFuture<Long> seenRevision(ConsulRequest request, ByteString key, long index) {
         Scope scope = Scope.user(ConsulBackend.namespace(request));
-        return request.onEventLoop(context.reads().brief(LOCAL, view -> {
-            List<KeyValue> entries = CompanionKeys.withCompanions(key)
-                    .flatMap(part -> get(view, scope, part).stream())
-                    .toList();
-            return new KeyState(key, entries).hasIndex(index) ? view.revision() : index;
-        }));
+        List<ByteString> keys = List.of(key, CompanionKeys.meta(key), CompanionKeys.holder(key));
+        return request.onEventLoop(context.reads().newest(Lists.transform(keys, scope::key), LOCAL))
+                .thenApply(found -> {
+                    List<KeyValue> entries = new ArrayList<>();
+                    for (int i = 0; i < keys.size(); i++) {
+                        KeyRecord stored = found.get(i).keyRecord();
+                        if (stored != null) {
+                            entries.add(stored.toKeyValue(keys.get(i), true));
+                        }
+                    }
+                    return new KeyState(key, entries).hasIndex(index)
+                            ? found.getFirst().revision()
+                            : index;
+                });
     }
 
     /** The delay keys of the locks that a session holds, from a linearizable read. */

@@ -13,6 +13,7 @@ import dev.store.api.v1.WatchServicesRequest;
 import dev.store.api.v1.WatchServicesResponse;
 import dev.store.server.consul.model.ConsulInstanceJson;
 import dev.store.server.consul.model.ServiceDefinitionTranslator;
+import dev.store.server.discovery.directory.Aspect;
 import dev.store.server.discovery.directory.Instances;
 import dev.store.server.discovery.directory.ResolvedInstance;
 import dev.store.server.discovery.directory.ResolvedService;
@@ -30,10 +31,10 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Reads services for the Consul routes, and watches them for blocking queries. */
 public final class ServiceReads {
@@ -44,6 +45,9 @@ public final class ServiceReads {
     private static final int HELD_PER_INSTANCE_BYTES = 24;
 
     private static final int HELD_PER_SERVICE_BYTES = 150;
+
+    /** An event loop may filter this many instances itself. */
+    private static final int INLINE_INSTANCES = 200;
 
     private ServiceReads() {}
 
@@ -188,17 +192,17 @@ public final class ServiceReads {
     public static CompletableFuture<Result> all(ConsulRequest request, ReadOptions read) {
         return request.backend()
                 .requireAllServices(request)
-                .thenCompose(permissions -> gather(request, read, permissions, null));
+                .thenCompose(permissions -> gather(request, read, permissions.namespace()));
     }
 
-    /** Reads only the revision of the last change in a namespace, for a caller that may read all of its services. */
-    public static CompletableFuture<Result> lastChange(ConsulRequest request, ReadOptions read) {
+    /** Reads only the revision of an aspect of a namespace, for a caller that may read all of its services. */
+    public static CompletableFuture<Result> lastChange(ConsulRequest request, ReadOptions read, Aspect aspect) {
         return request.backend()
                 .requireAllServices(request)
                 .thenCompose(permissions -> request.backend()
                         .awaitFresh(request, read)
                         .thenApply(revision -> {
-                            long index = revision(request, permissions.namespace());
+                            long index = revision(request, permissions.namespace(), aspect);
                             return new Result(List.of(), List.of(), index, Math.max(revision, index));
                         }));
     }
@@ -218,7 +222,7 @@ public final class ServiceReads {
     public static CompletableFuture<Result> nodes(ConsulRequest request, ReadOptions read) {
         return LargeHttpResponses.gather(
                 request.context(),
-                () -> lastChange(request, read)
+                () -> lastChange(request, read, Aspect.ALL)
                         .thenApplyAsync(
                                 last -> indexed(
                                         request,
@@ -252,7 +256,7 @@ public final class ServiceReads {
 
     private static CompletableFuture<Result> indexed(
             ConsulRequest request, ReadOptions read, Lookup instances, Lookup nodes) {
-        return lastChange(request, read).thenApply(last -> indexed(request, last, instances, nodes));
+        return lastChange(request, read, Aspect.ALL).thenApply(last -> indexed(request, last, instances, nodes));
     }
 
     private static Result indexed(ConsulRequest request, Result last, Lookup instances, Lookup nodes) {
@@ -269,54 +273,71 @@ public final class ServiceReads {
         return found;
     }
 
-    /** The instances that match a predicate, which must select only those that the caller may read. */
-    public static CompletableFuture<Result> some(
-            ConsulRequest request, ReadOptions read, ConsulPermissions permissions, Predicate<InstanceState> wanted) {
-        return gather(request, read, permissions, wanted);
+    /** The instances that the agent on the caller's host would list, and that the caller may read. */
+    public static CompletableFuture<List<InstanceState>> ofAgent(ConsulRequest request, ConsulPermissions permissions) {
+        ConsulBackend backend = request.backend();
+        String namespace = permissions.namespace();
+        Executor worker = request.context().blockingTaskExecutor();
+        return backend.awaitFresh(request, request.readOptions())
+                .thenCompose(_ -> backend.byAgent().find(namespace, request.callerAddress(), worker))
+                .thenCompose(names -> LargeHttpResponses.gather(request.context(), () -> {
+                    List<String> readable = names.stream()
+                            .filter(name -> permissions.allows(AccessAction.ACCESS_ACTION_READ, name))
+                            .toList();
+                    long instances = readable.stream()
+                            .flatMap(
+                                    name -> Stream.ofNullable(backend.services().service(namespace, name)))
+                            .mapToLong(service -> service.instances().size())
+                            .sum();
+                    return CompletableFuture.supplyAsync(
+                            () -> ownInstances(request, namespace, readable),
+                            instances <= INLINE_INSTANCES ? Runnable::run : worker);
+                }));
+    }
+
+    private static List<InstanceState> ownInstances(ConsulRequest request, String namespace, List<String> services) {
+        Result found = ConsulBackend.find(
+                request.backend().services(),
+                namespace,
+                0,
+                services,
+                state -> InstanceIdLookup.isOwn(state, request.callerAddress()));
+        LargeHttpResponses.need(request.context(), found.estimatedBytes());
+        retain(request, found, services.size());
+        return found.instances;
     }
 
     /** Reads every instance of the namespace, which takes too long for an event loop. */
-    private static CompletableFuture<Result> gather(
-            ConsulRequest request,
-            ReadOptions read,
-            ConsulPermissions permissions,
-            @Nullable Predicate<InstanceState> wanted) {
-        ConsulBackend backend = request.backend();
-        String namespace = permissions.namespace();
-        return backend.awaitFresh(request, read)
+    private static CompletableFuture<Result> gather(ConsulRequest request, ReadOptions read, String namespace) {
+        return request.backend()
+                .awaitFresh(request, read)
                 .thenCompose(revision -> LargeHttpResponses.gather(
                         request.context(),
                         () -> CompletableFuture.supplyAsync(
-                                () -> {
-                                    long index = revision(request, namespace);
-                                    Result services = ConsulBackend.find(
-                                                    request.services(),
-                                                    namespace,
-                                                    revision,
-                                                    request.services().populated(namespace),
-                                                    wanted)
-                                            .notBefore(index);
-                                    Result found = wanted == null
-                                                    && request.remoteRegion().isEmpty()
-                                            ? withMembers(request, services)
-                                            : services;
-                                    LargeHttpResponses.need(request.context(), found.estimatedBytes());
-                                    retain(
-                                            request,
-                                            found,
-                                            backend.services()
-                                                    .populated(namespace)
-                                                    .size());
-                                    return found;
-                                },
+                                () -> everyInstance(request, namespace, revision),
                                 request.context().blockingTaskExecutor())));
     }
 
-    private static long revision(ConsulRequest request, String namespace) {
+    private static Result everyInstance(ConsulRequest request, String namespace, long revision) {
+        long index = revision(request, namespace, Aspect.ALL);
+        Result services = ConsulBackend.find(
+                        request.services(),
+                        namespace,
+                        revision,
+                        request.services().populated(namespace),
+                        null)
+                .notBefore(index);
+        Result found = request.remoteRegion().isEmpty() ? withMembers(request, services) : services;
+        LargeHttpResponses.need(request.context(), found.estimatedBytes());
+        retain(request, found, request.backend().services().populated(namespace).size());
+        return found;
+    }
+
+    private static long revision(ConsulRequest request, String namespace, Aspect aspect) {
         if (!request.remoteRegion().isEmpty()) {
             request.backend().regions().requireCopy(namespace, request.remoteRegion());
         }
-        return request.backend().services().revision(namespace);
+        return request.backend().services().revision(namespace, aspect);
     }
 
     private static void retain(ConsulRequest request, Result found, int services) {
@@ -353,8 +374,8 @@ public final class ServiceReads {
         return changes(request, service, true);
     }
 
-    /** Waits for a change of any service or node. */
-    public static BlockingQueries.Watch changes(ConsulRequest request) {
+    /** Waits for a change of an aspect of the namespace. */
+    public static BlockingQueries.Watch changes(ConsulRequest request, Aspect aspect) {
         return (index, changed) -> {
             var _ = request.backend().requireAllServices(request).whenComplete((permissions, failure) -> {
                 if (failure != null) {
@@ -367,6 +388,7 @@ public final class ServiceReads {
                         .changes()
                         .await(
                                 permissions.namespace(),
+                                aspect,
                                 index,
                                 changed,
                                 request.context().eventLoop());

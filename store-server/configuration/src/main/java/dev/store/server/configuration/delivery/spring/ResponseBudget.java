@@ -52,6 +52,10 @@ final class ResponseBudget {
         listener.accept(bytes);
     }
 
+    long usedBytes() {
+        return bytes;
+    }
+
     void release(long freed) {
         bytes -= freed;
     }

@@ -1,5 +1,6 @@
 package dev.store.server.configuration.delivery.spring;
 
+import dev.store.server.configuration.ConfigModule;
 import dev.store.server.kernel.module.Adapter;
 import dev.store.server.kernel.module.Assembly;
 import java.util.List;
@@ -17,6 +18,6 @@ public final class SpringAdapter extends Adapter {
 
     @Override
     public void install(Assembly node) {
-        node.add(new SpringModule());
+        node.add(new SpringModule(node.get(ConfigModule.class)));
     }
 }

@@ -10,19 +10,20 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A consistent snapshot of the configuration entries that one request has read.
  *
  * <p>The entries themselves name further entries, through imports and profile groups. The computation of a response is
- * therefore synchronous code that stops when it needs an entry that has not been read, and runs again after the read.
+ * therefore synchronous code that stops when it needs an entry that is not in the cache, and runs again after the read.
  * At the end, all versions are read once more. If one has changed, the request starts over, so that it never mixes two
  * publications.
  *
@@ -39,20 +40,20 @@ final class SpringEntrySnapshot implements SpringEntrySource {
     private final ResponseBudget budget;
     private final Executor worker;
     private final Set<ConfigKey> requested = new LinkedHashSet<>();
-    private final Map<ConfigKey, ConfigEntry> entries = new HashMap<>();
+    private final Map<ConfigKey, EntryCache.Loaded> entries = new HashMap<>();
     private final Map<ConfigKey, List<SpringDocument>> parsed = new HashMap<>();
     private long bytes;
     private long propertyCharacters;
 
-    /** Stops a computation until these entries have been read. */
-    private static final class MissingEntriesException extends RuntimeException {
+    /** Stops a computation until a read has finished. */
+    private static final class PendingReadException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        private final transient List<ConfigKey> keys;
+        private final transient CompletableFuture<?> read;
 
-        MissingEntriesException(List<ConfigKey> keys) {
+        PendingReadException(CompletableFuture<?> read) {
             super(null, null, false, false);
-            this.keys = keys;
+            this.read = read;
         }
     }
 
@@ -76,19 +77,14 @@ final class SpringEntrySnapshot implements SpringEntrySource {
 
     private <T> CompletableFuture<T> compute(Function<SpringEntrySource, T> computation, int attempt) {
         CompletableFuture<T> result = CompletableFuture.supplyAsync(() -> computation.apply(this), worker);
-        return result.handle((value, failure) -> missingKeys(failure)).thenCompose(missing -> {
-            if (!missing.isEmpty()) {
-                return read(missing).thenCompose(done -> compute(computation, attempt));
-            }
-            // A failure can also be the result of mixed publications.
-            return isCurrent().thenCompose(current -> current ? result : startOver(computation, attempt));
-        });
-    }
-
-    private static List<ConfigKey> missingKeys(@Nullable Throwable failure) {
-        return failure != null && GrpcErrors.unwrap(failure) instanceof MissingEntriesException stop
-                ? stop.keys
-                : List.of();
+        return result.handle((_, failure) -> Optional.ofNullable(failure).map(GrpcErrors::unwrap))
+                .thenCompose(failure -> {
+                    if (failure.orElse(null) instanceof PendingReadException pending) {
+                        return pending.read.thenCompose(_ -> compute(computation, attempt));
+                    }
+                    // A failure can also be the result of mixed publications.
+                    return isCurrent().thenCompose(current -> current ? result : startOver(computation, attempt));
+                });
     }
 
     private <T> CompletableFuture<T> startOver(Function<SpringEntrySource, T> computation, int attempt) {
@@ -103,7 +99,10 @@ final class SpringEntrySnapshot implements SpringEntrySource {
 
     private CompletableFuture<Boolean> isCurrent() {
         return reader.metadata(List.copyOf(requested))
-                .thenApply(now -> versions(now).equals(versions(List.copyOf(entries.values()))));
+                .thenApply(now -> versions(now)
+                        .equals(versions(entries.values().stream()
+                                .map(EntryCache.Loaded::entry)
+                                .toList())));
     }
 
     private static Map<ConfigKey, Long> versions(List<ConfigEntry> entries) {
@@ -129,12 +128,13 @@ final class SpringEntrySnapshot implements SpringEntrySource {
         });
     }
 
-    private void add(ConfigEntry entry) {
+    private void add(EntryCache.Loaded loaded) {
+        ConfigEntry entry = loaded.entry();
         bytes += entry.getSizeBytes();
         checkSize(bytes);
         budget.charge(entry.getSerializedSize());
         if (entry.hasKey()) {
-            entries.put(entry.getKey(), entry);
+            entries.put(entry.getKey(), loaded);
         }
     }
 
@@ -162,15 +162,23 @@ final class SpringEntrySnapshot implements SpringEntrySource {
                 .distinct()
                 .toList();
         if (!missing.isEmpty()) {
-            throw new MissingEntriesException(missing);
+            CompletableFuture<?> read =
+                    CompletableFuture.completedFuture(missing).thenCompose(this::read);
+            if (read.state() != Future.State.SUCCESS) {
+                throw new PendingReadException(read);
+            }
         }
-        return keys.stream().map(entries::get).filter(Objects::nonNull).toList();
+        return keys.stream()
+                .map(entries::get)
+                .filter(Objects::nonNull)
+                .map(EntryCache.Loaded::entry)
+                .toList();
     }
 
     @Override
     public List<SpringDocument> documents(ConfigEntry entry) {
         return parsed.computeIfAbsent(entry.getKey(), key -> {
-            List<SpringDocument> documents = SpringDocument.parse(entry, budget);
+            List<SpringDocument> documents = parse(Objects.requireNonNull(entries.get(key)));
             propertyCharacters +=
                     documents.stream().mapToLong(SpringDocument::characters).sum();
             if (propertyCharacters > MAX_PROPERTY_CHARACTERS) {
@@ -178,5 +186,16 @@ final class SpringEntrySnapshot implements SpringEntrySource {
             }
             return documents;
         });
+    }
+
+    private List<SpringDocument> parse(EntryCache.Loaded loaded) {
+        if (loaded.documents() != null) {
+            budget.charge(loaded.documentBytes());
+            return loaded.documents();
+        }
+        long before = budget.usedBytes();
+        List<SpringDocument> documents = SpringDocument.parse(loaded.entry(), budget);
+        reader.share(new EntryCache.Loaded(loaded.entry(), documents, budget.usedBytes() - before));
+        return documents;
     }
 }

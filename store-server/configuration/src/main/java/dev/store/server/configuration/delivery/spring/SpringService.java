@@ -4,8 +4,10 @@ import com.linecorp.armeria.common.HttpHeaderNames;
 import com.linecorp.armeria.common.HttpMethod;
 import com.linecorp.armeria.common.HttpRequest;
 import com.linecorp.armeria.common.HttpResponse;
+import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.RequestHeaders;
+import com.linecorp.armeria.common.ResponseHeaders;
 import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.error.ErrorCode;
@@ -14,7 +16,6 @@ import dev.store.api.text.PrintableText;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.raft.HeapScale;
 import dev.store.server.configuration.content.spring.SpringNames;
-import dev.store.server.kernel.http.AdapterCalls;
 import dev.store.server.kernel.http.HttpErrors;
 import dev.store.server.kernel.http.LargeHttpResponses;
 import dev.store.server.kernel.http.NonStreamingService;
@@ -42,11 +43,11 @@ final class SpringService implements NonStreamingService {
     /** Delays Armeria's own timeout, which has no reason in its response and releases the permit of running work. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
-    private final AdapterCalls store;
+    private final EntryReader.Dependencies entries;
     private final CloudPlatform platform;
 
-    SpringService(AdapterCalls store, CloudPlatform platform) {
-        this.store = store;
+    SpringService(EntryReader.Dependencies entries, CloudPlatform platform) {
+        this.entries = entries;
         this.platform = platform;
     }
 
@@ -77,10 +78,14 @@ final class SpringService implements NonStreamingService {
             context.updateRequest(
                     http.withHeaders(headers.toBuilder().set(HttpHeaderNames.AUTHORIZATION, "Bearer " + token)));
         }
-        EntryReader reader =
-                new EntryReader(store.channelFor(context), headers.get("x-store-namespace", ""), instance(headers));
+        return EntryReader.open(entries, context, headers.get("x-store-namespace", ""), instance(headers))
+                .thenCompose(reader -> respond(context, request, reader));
+    }
+
+    private CompletableFuture<HttpResponse> respond(
+            ServiceRequestContext context, ConfigRequest request, EntryReader reader) {
         boolean resolve = request.form() == ConfigRequest.ResponseFormat.SOURCES || resolvePlaceholders(context);
-        MediaType accepted = accepted(headers);
+        MediaType accepted = accepted(context.request().headers());
         LongConsumer admission = admission(context);
         Supplier<SpringEntrySnapshot> snapshots = () -> new SpringEntrySnapshot(
                 reader,
@@ -95,11 +100,14 @@ final class SpringService implements NonStreamingService {
                                 .thenApply(meant -> new SpringResponses(meant, groups, platform, accepted, resolve))
                                 .thenCompose(responses -> snapshots.get().compute(responses::compute))))
                 .thenCompose(response -> requireGroups(reader, response.emptyGroups())
-                        .thenApply(done -> LargeHttpResponses.send(context, response.type(), response.body())
-                                // The response may hold secrets.
-                                .mapHeaders(sent -> sent.toBuilder()
+                        .thenApply(done -> LargeHttpResponses.send(
+                                context,
+                                ResponseHeaders.builder(HttpStatus.OK)
+                                        .contentType(response.type())
+                                        // The response may hold secrets.
                                         .set(HttpHeaderNames.CACHE_CONTROL, "no-store")
-                                        .build())));
+                                        .build(),
+                                response.body())));
     }
 
     /** Returns the listener of a budget. It stops a request that has timed out, and gets the permit for a large one. */

@@ -10,6 +10,10 @@ import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.server.testing.OneNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -216,5 +220,48 @@ class SpringConfigTest extends OneNode {
         assertThat(spring.get("app/x/bad").body()).contains("type of bad/app: text (expected: yaml");
         assertThat(spring.get("bad/loop-x.yml").body()).contains("leads back to itself");
         assertThat(spring.get("app/x", "x-store-labels", "zone").body()).contains("expected: NAME=VALUE");
+    }
+
+    @Test
+    void aRepeatedRequestShowsEachChange() {
+        spring.publish("repeat/shared.yml", CONFIG_TYPE_YAML, "host: one");
+        spring.publish("repeat/app.yml", CONFIG_TYPE_YAML, "a: 1");
+        spring.publish("repeat/app-prod.yml", CONFIG_TYPE_YAML, "b: '${repeat/shared.yml:host}'");
+        for (int i = 0; i < 2; i++) {
+            assertThat(spring.get("repeat/app-prod.properties").body()).contains("a: 1", "b: one");
+        }
+
+        spring.publish("repeat/shared.yml", CONFIG_TYPE_YAML, "host: two");
+        assertThat(spring.get("repeat/app-prod.properties").body()).contains("a: 1", "b: two");
+
+        spring.publish("repeat/app.yml", CONFIG_TYPE_YAML, "a: 2");
+        spring.publish("repeat/application.yml", CONFIG_TYPE_YAML, "c: 3");
+        assertThat(spring.get("repeat/app-prod.properties").body()).contains("a: 2", "b: two", "c: 3");
+    }
+
+    @Test
+    void aRequestReadsOnlyTheEntriesThatAreNotCached() throws IOException {
+        spring.publish("counted/app.yml", CONFIG_TYPE_YAML, "a: 1");
+        spring.publish("counted/app-prod.yml", CONFIG_TYPE_YAML, "a: 2");
+        long before = gets();
+
+        for (int i = 0; i < 3; i++) {
+            assertThat(spring.get("app/prod/counted").sources())
+                    .isEqualTo("store:counted/app-prod.yml store:counted/app.yml");
+        }
+
+        assertThat(gets() - before).isEqualTo(2);
+    }
+
+    private long gets() throws IOException {
+        try (InputStream metrics = URI.create("http://" + node().clientEndpoint() + "/metrics")
+                .toURL()
+                .openStream()) {
+            return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> line.matches("store_calls_total.*method=\"Get\",service=\"store.v1.Config\".*"))
+                    .mapToLong(line -> (long) Double.parseDouble(line.substring(line.indexOf(' '))))
+                    .sum();
+        }
     }
 }

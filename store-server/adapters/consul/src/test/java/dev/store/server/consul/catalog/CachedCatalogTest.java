@@ -1,0 +1,147 @@
+package dev.store.server.consul.catalog;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.collect.Iterables;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.InstanceRef;
+import dev.store.api.v1.UpdateCheckRequest;
+import dev.store.server.testing.ConsulClient;
+import dev.store.server.testing.ConsulClient.Response;
+import dev.store.server.testing.OneNode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tests that the cached lists of the catalog follow every change, and ignore the others. */
+class CachedCatalogTest extends OneNode {
+    private static final List<String> LISTS = List.of(
+            "catalog/services",
+            "catalog/nodes",
+            "catalog/node/Host-1",
+            "catalog/node/ab",
+            "catalog/node-services/host-0",
+            "health/node/host-0",
+            "health/node/host-1",
+            "health/node/127.0.0.1",
+            "health/state/critical",
+            "health/state/warning");
+
+    private ConsulClient consul;
+    private String scope;
+
+    @BeforeEach
+    void connect() {
+        consul = new ConsulClient(node().server().clientPort());
+        scope = "?ns=n" + node().revision();
+    }
+
+    /** A list with {@code ?pretty} is never cached. */
+    @Test
+    void aCachedListEqualsANewOneAndItsIndexRisesWhenItChanges() {
+        Random random = new Random(Long.getLong("store.seed", 100));
+        Map<String, Response> before = new HashMap<>();
+        for (int step = 0; step < 60; step++) {
+            String change = change(random);
+            for (String list : LISTS) {
+                Response cached = consul.get(list + scope);
+                Response earlier = before.put(list, cached);
+                assertThat(cached.json())
+                        .as("%s after %s", list, change)
+                        .isEqualTo(consul.get(list + scope + "&pretty").json());
+                if (earlier != null && !earlier.body().equals(cached.body())) {
+                    assertThat(cached.index()).as("%s after %s", list, change).isGreaterThan(earlier.index());
+                }
+            }
+        }
+    }
+
+    private String change(Random random) {
+        int host = random.nextInt(2);
+        int id = random.nextInt(3);
+        String status = List.of("passing", "warning", "critical").get(random.nextInt(3));
+        String node =
+                "\"Node\": \"host-%d\", \"ID\": \"a%c000000-0000-0000-0000-000000000000\", \"Address\": \"10.0.0.%d\""
+                        .formatted(host, 'a' + host, 1 + random.nextInt(2));
+        String[] request = switch (random.nextInt(9)) {
+            case 0, 1 ->
+                new String[] {"catalog/register", """
+                    {%s, "Service": {"Service": "s%d", "ID": "i%d", "Tags": ["t%d"]}}""".formatted(node, random.nextInt(2), id, random.nextInt(3))};
+            case 2, 3 -> new String[] {"catalog/register", """
+                    {%s, "SkipNodeUpdate": true, "Check": {"CheckID": "c%d", "Name": "c", "ServiceID": "i%2$d", "Status": "%s"}}""".formatted(node, id, status)};
+            case 4 -> new String[] {"catalog/register", """
+                    {%s, "SkipNodeUpdate": true, "Check": {"CheckID": "n", "Name": "n", "Status": "%s"}}""".formatted(node, status)};
+            case 5 -> new String[] {"catalog/deregister", """
+                    {"Node": "host-%d", "ServiceID": "%s"}""".formatted(host, random.nextInt(4) == 0 ? "" : "i" + id)};
+            case 6 -> new String[] {"agent/service/register", """
+                    {"Name": "s1", "ID": "own", "Port": %d, "Check": {"CheckID": "beat", "TTL": "1h"}}""".formatted(80 + id)};
+            case 7 -> new String[] {"agent/check/update/beat", "{\"Status\": \"" + status + "\"}"};
+            default -> new String[] {"agent/maintenance", ""};
+        };
+        // Some of the requests name what does not exist, and are refused.
+        consul.put(request[0] + scope + "&enable=" + random.nextBoolean(), request[1]);
+        return String.join(" ", request);
+    }
+
+    @Test
+    void onlyTheWaitersWhoseListHasChangedAreWoken() {
+        register("host-0", "passing");
+        register("host-1", "passing");
+        List<String> untouched = List.of("catalog/services", "catalog/nodes", "health/node/host-0");
+        Map<String, Long> indexes = new HashMap<>();
+        Map<String, CompletableFuture<Response>> waiters = new HashMap<>();
+        for (String list : Iterables.concat(untouched, List.of("health/node/host-1", "health/state/critical"))) {
+            indexes.put(list, consul.get(list + scope).index());
+            waiters.put(list, consul.getAsync(list + scope + "&wait=5m&index=" + indexes.get(list)));
+        }
+
+        setStatus("host-1", "critical");
+
+        assertThat(waiters.get("health/node/host-1").join().body()).contains("critical");
+        assertThat(waiters.get("health/state/critical").join().body()).contains("host-1");
+        for (String list : untouched) {
+            assertThat(consul.get(list + scope).index()).as(list).isEqualTo(indexes.get(list));
+            assertThat(waiters.get(list)).as(list).isNotDone();
+        }
+        consul.put("catalog/deregister" + scope, "{\"Node\": \"host-0\"}");
+        untouched.forEach(
+                list -> assertThat(waiters.get(list).join().index()).as(list).isGreaterThan(indexes.get(list)));
+    }
+
+    private void register(String host, String status) {
+        Response response = consul.put("catalog/register" + scope, """
+                {"Node": "%s", "Address": "10.0.0.1", "Service": {"Service": "%1$s"},
+                 "Check": {"CheckID": "up", "Name": "up", "ServiceID": "%1$s", "Status": "%s"}}""".formatted(host, status));
+        assertThat(response.status()).as(response.body()).isEqualTo(200);
+    }
+
+    private void setStatus(String host, String status) {
+        node().discovery()
+                .updateCheck(UpdateCheckRequest.newBuilder()
+                        .setNamespace(scope.substring("?ns=".length()))
+                        .setRef(InstanceRef.newBuilder()
+                                .setService(host)
+                                .setNode(host)
+                                .setId(host))
+                        .setCheck("up")
+                        .setStatus(HealthStatus.valueOf("HEALTH_STATUS_" + status.toUpperCase(Locale.ROOT)))
+                        .build());
+    }
+
+    @Test
+    void theAgentsListFollowsItsRegistrations() {
+        register("host-0", "passing");
+        assertThat(consul.get("agent/services" + scope).json()).isEmpty();
+
+        consul.put("agent/service/register" + scope, "{\"Name\": \"host-0\", \"ID\": \"own\"}");
+        assertThat(consul.get("agent/services" + scope).json().propertyNames()).containsExactly("own");
+
+        consul.put("agent/service/deregister/own" + scope, "");
+        assertThat(consul.get("agent/services" + scope).json()).isEmpty();
+    }
+}
