@@ -1,15 +1,13 @@
 package dev.store.cli;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Help.Ansi;
@@ -27,43 +25,28 @@ final class CommandTree {
     private static final int HELP_COLUMNS_MAX = 110;
     private static final String SHARED_SECTION = "sharedOptions";
 
-    /** The top-level commands and command groups by name, in the order in which the help lists them. */
-    private static final Map<String, Function<Context, Object>> TOP_LEVEL_COMMANDS = topLevelCommands();
-
     private CommandTree() {}
 
     /** Runs a command line and returns its exit code. */
     static int execute(String[] args, Context context) {
         String[] words = CommandAliases.expand(args);
-        // Building all commands takes longer than running one. Only completion, help and suggestions need them all.
-        boolean one = words.length > 0 && TOP_LEVEL_COMMANDS.containsKey(words[0]) && !words[0].equals("completion");
-        return build(one ? List.of(words[0]) : TOP_LEVEL_COMMANDS.keySet(), context)
+        // Completion lists all commands.
+        return build(context, words.length > 0 && words[0].equals("completion") ? List.of() : List.of(words))
                 .execute(words);
     }
 
     /** Builds the tree with all commands. */
     static CommandLine build(Context context) {
-        return build(TOP_LEVEL_COMMANDS.keySet(), context);
+        return build(context, List.of());
     }
 
-    /** Builds the tree with only these top-level commands. */
-    static CommandLine build(Collection<String> names, Context context) {
-        CommandLine root = new CommandLine(new RootCommand(context));
-        TOP_LEVEL_COMMANDS.forEach((name, branch) -> {
-            if (names.contains(name)) {
-                root.addSubcommand(name, branch.apply(context));
-            }
-        });
+    /** Builds the part of the tree that a command line needs. */
+    static CommandLine build(Context context, List<String> words) {
+        CommandGroup commands = new CommandGroup(new RootCommand(context));
+        TopLevelCommands.all().forEach(entry -> commands.add(entry.name(), entry.factory()));
+        CommandLine root = commands.build(context, words);
         configure(root, context);
         return root;
-    }
-
-    private static Map<String, Function<Context, Object>> topLevelCommands() {
-        Map<String, Function<Context, Object>> all = new LinkedHashMap<>();
-        for (TopLevelCommands.Entry entry : TopLevelCommands.all()) {
-            all.put(entry.name(), entry.factory());
-        }
-        return all;
     }
 
     private static void configure(CommandLine root, Context context) {

@@ -1,9 +1,9 @@
 package dev.store.cli;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
 import dev.store.cli.command.ServerCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store kubernetes} command group. */
@@ -17,8 +17,8 @@ final class KubernetesCommands extends GroupCommand {
         super(context);
     }
 
-    static CommandLine tree(Context context) {
-        return new CommandLine(new KubernetesCommands(context)).addSubcommand(new Sync(context));
+    static CommandGroup tree(Context context) {
+        return new CommandGroup(new KubernetesCommands(context)).add("sync", Sync::new);
     }
 
     /** A placeholder for the help and for completion. bin/store runs the real command. */

@@ -2,6 +2,7 @@ package dev.store.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.store.cli.command.Context;
 import dev.store.cli.command.StreamCommand;
 import dev.store.cli.error.ExitCode;
 import java.io.IOException;
@@ -250,5 +251,42 @@ class CommandTreeTest {
     @Test
     void helpSentencesWrapOnlyAtTheTerminalWidth() {
         assertThat(new CommandRun().run("service", "register", "--help").out()).contains("kept alive until Ctrl-C");
+    }
+
+    @Test
+    void aCommandLineBuildsOnlyItsOwnCommand() {
+        Context context = new CommandRun().context();
+        List<CommandLine> all = new ArrayList<>();
+        collect(CommandTree.build(context), all);
+
+        for (CommandLine command : all.subList(1, all.size())) {
+            List<String> words =
+                    List.of(command.getCommandSpec().qualifiedName().split(" "));
+            CommandLine built = CommandTree.build(context, words.subList(1, words.size()));
+            for (String word : words.subList(1, words.size())) {
+                assertThat(built.getSubcommands().values())
+                        .extracting(CommandLine::getCommandName)
+                        .containsOnly(word);
+                built = built.getSubcommands().get(word);
+            }
+            assertThat(built.getSubcommands().keySet())
+                    .isEqualTo(command.getSubcommands().keySet());
+        }
+    }
+
+    @Test
+    void benchInterfacesTimesEveryCommandOrSaysWhyNot() throws IOException {
+        String scripts = Files.readString(Path.of("../bench/src/main/resources/interfaces/commands.txt"));
+        List<CommandLine> all = new ArrayList<>();
+        collect(CommandTree.build(new CommandRun().context()), all);
+
+        assertThat(all)
+                .filteredOn(command -> command.getSubcommands().isEmpty())
+                .allSatisfy(command -> {
+                    String name = command.getCommandSpec().qualifiedName().substring("store ".length());
+                    String group = name.replaceFirst(" [^ ]+$", "");
+                    assertThat(scripts)
+                            .containsPattern("(?m)^RUN " + name + "( |$)|^#(.*[:,])? (" + name + "|" + group + ")[,.]");
+                });
     }
 }

@@ -102,7 +102,7 @@ class FastPathParserTest {
     }
 
     private Object byPicocli(String[] args) {
-        CommandLine root = CommandTree.build(List.of(args[0]), context);
+        CommandLine root = CommandTree.build(context, List.of(args[0]));
         return root.parseArgs(args).subcommand().commandSpec().userObject();
     }
 

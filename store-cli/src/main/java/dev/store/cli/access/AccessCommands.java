@@ -1,8 +1,8 @@
 package dev.store.cli.access;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store access} command group: set the access-control mode, check permissions, or recover access. */
@@ -25,10 +25,10 @@ public final class AccessCommands extends GroupCommand {
     }
 
     /** Builds {@code store access} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new AccessCommands(context))
-                .addSubcommand(new AccessCheckCommand(context))
-                .addSubcommand(new AccessModeCommand(context))
-                .addSubcommand(new AccessRecover(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new AccessCommands(context))
+                .add("check", AccessCheckCommand::new)
+                .add("mode", AccessModeCommand::new)
+                .add("recover", AccessRecover::new);
     }
 }

@@ -1,8 +1,8 @@
 package dev.store.cli.access;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store role} command group: manage roles and their permissions (RBAC). */
@@ -25,13 +25,13 @@ public final class RoleCommands extends GroupCommand {
     }
 
     /** Builds {@code store role} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new RoleCommands(context))
-                .addSubcommand(new RoleList(context))
-                .addSubcommand(new RoleShow(context))
-                .addSubcommand(new RoleAdd(context))
-                .addSubcommand(new RoleRemove(context))
-                .addSubcommand(new RoleGrant(context))
-                .addSubcommand(new RoleRevoke(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new RoleCommands(context))
+                .add("list", RoleList::new)
+                .add("show", RoleShow::new)
+                .add("add", RoleAdd::new)
+                .add("remove", RoleRemove::new)
+                .add("grant", RoleGrant::new)
+                .add("revoke", RoleRevoke::new);
     }
 }

@@ -1,8 +1,8 @@
 package dev.store.cli.access;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store token} command group: list, create and revoke service tokens. */
@@ -18,10 +18,10 @@ public final class TokenCommands extends GroupCommand {
     }
 
     /** Builds {@code store token} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new TokenCommands(context))
-                .addSubcommand(new TokenList(context))
-                .addSubcommand(new TokenCreate(context))
-                .addSubcommand(new TokenRevoke(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new TokenCommands(context))
+                .add("list", TokenList::new)
+                .add("create", TokenCreate::new)
+                .add("revoke", TokenRevoke::new);
     }
 }

@@ -1,8 +1,8 @@
 package dev.store.cli.access;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store user} command group: manage users and their roles. */
@@ -24,13 +24,13 @@ public final class UserCommands extends GroupCommand {
     }
 
     /** Builds {@code store user} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new UserCommands(context))
-                .addSubcommand(new UserList(context))
-                .addSubcommand(new UserAdd(context))
-                .addSubcommand(new UserRemove(context))
-                .addSubcommand(new UserPasswd(context))
-                .addSubcommand(new UserGrant(context))
-                .addSubcommand(new UserRevoke(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new UserCommands(context))
+                .add("list", UserList::new)
+                .add("add", UserAdd::new)
+                .add("remove", UserRemove::new)
+                .add("passwd", UserPasswd::new)
+                .add("grant", UserGrant::new)
+                .add("revoke", UserRevoke::new);
     }
 }

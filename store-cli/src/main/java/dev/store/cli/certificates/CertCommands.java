@@ -1,8 +1,8 @@
 package dev.store.cli.certificates;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store cert} command group: issue, renew and show certificates with a small built-in CA. */
@@ -26,13 +26,13 @@ public final class CertCommands extends GroupCommand {
     }
 
     /** Builds {@code store cert} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new CertCommands(context))
-                .addSubcommand(new CertCa(context))
-                .addSubcommand(new CertNode(context))
-                .addSubcommand(new CertClient(context))
-                .addSubcommand(new CertService(context))
-                .addSubcommand(new CertRenew(context))
-                .addSubcommand(new CertShow(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new CertCommands(context))
+                .add("ca", CertCa::new)
+                .add("node", CertNode::new)
+                .add("client", CertClient::new)
+                .add("service", CertService::new)
+                .add("renew", CertRenew::new)
+                .add("show", CertShow::new);
     }
 }

@@ -1,8 +1,8 @@
 package dev.store.cli.cluster;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store cluster} command group: run a local cluster on this machine. */
@@ -26,13 +26,13 @@ public final class ClusterCommands extends GroupCommand {
     }
 
     /** Builds {@code store cluster} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new ClusterCommands(context))
-                .addSubcommand(new ClusterStart(context))
-                .addSubcommand(new ClusterStatus(context))
-                .addSubcommand(new ClusterStop(context))
-                .addSubcommand(new ClusterRestart(context))
-                .addSubcommand(new ClusterKill(context))
-                .addSubcommand(new ClusterDestroy(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new ClusterCommands(context))
+                .add("start", ClusterStart::new)
+                .add("status", ClusterStatus::new)
+                .add("stop", ClusterStop::new)
+                .add("restart", ClusterRestart::new)
+                .add("kill", ClusterKill::new)
+                .add("destroy", ClusterDestroy::new);
     }
 }

@@ -1,8 +1,8 @@
 package dev.store.cli.configuration;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store config approval} command group: approval rules and change requests. */
@@ -26,14 +26,14 @@ final class ConfigApprovalCommands extends GroupCommand {
     }
 
     /** Builds {@code store config approval} with its subcommands. */
-    static CommandLine tree(Context context) {
-        return new CommandLine(new ConfigApprovalCommands(context))
-                .addSubcommand(new ConfigApprovalRequire(context))
-                .addSubcommand(new ConfigApprovalRemove(context))
-                .addSubcommand(new ConfigApprovalRules(context))
-                .addSubcommand(new ConfigApprovalList(context))
-                .addSubcommand(new ConfigApprovalShow(context))
-                .addSubcommand(new ConfigApprovalApprove(context))
-                .addSubcommand(new ConfigApprovalReject(context));
+    static CommandGroup tree(Context context) {
+        return new CommandGroup(new ConfigApprovalCommands(context))
+                .add("require", ConfigApprovalRequire::new)
+                .add("remove", ConfigApprovalRemove::new)
+                .add("rules", ConfigApprovalRules::new)
+                .add("list", ConfigApprovalList::new)
+                .add("show", ConfigApprovalShow::new)
+                .add("approve", ConfigApprovalApprove::new)
+                .add("reject", ConfigApprovalReject::new);
     }
 }

@@ -1,8 +1,8 @@
 package dev.store.cli.configuration;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store config} command group: publish, read, compare, roll back and watch configuration. */
@@ -27,29 +27,29 @@ public final class ConfigCommands extends GroupCommand {
     }
 
     /** Builds {@code store config} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new ConfigCommands(context))
-                .addSubcommand(new ConfigPublish(context))
-                .addSubcommand(new ConfigGet(context))
-                .addSubcommand(new ConfigList(context))
-                .addSubcommand(new ConfigSearch(context))
-                .addSubcommand(new ConfigHistory(context))
-                .addSubcommand(new ConfigDiff(context))
-                .addSubcommand(new ConfigRollback(context))
-                .addSubcommand(new ConfigDelete(context))
-                .addSubcommand(new ConfigPurge(context))
-                .addSubcommand(ConfigGrayCommands.tree(context))
-                .addSubcommand(ConfigApprovalCommands.tree(context))
-                .addSubcommand(new ConfigReceipts(context))
-                .addSubcommand(new ConfigWatch(context))
-                .addSubcommand(new ConfigExport(context))
-                .addSubcommand(new ConfigImport(context))
-                .addSubcommand(new ConfigApply(context))
-                .addSubcommand(new ConfigCompare(context))
-                .addSubcommand(new ConfigPromote(context))
-                .addSubcommand(ConfigReleaseCommands.tree(context))
-                .addSubcommand(ConfigSchemaCommands.tree(context))
-                .addSubcommand(ConfigKeyCommands.tree(context))
-                .addSubcommand(new ConfigRetentionCommand(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new ConfigCommands(context))
+                .add("publish", ConfigPublish::new)
+                .add("get", ConfigGet::new)
+                .add("list", ConfigList::new)
+                .add("search", ConfigSearch::new)
+                .add("history", ConfigHistory::new)
+                .add("diff", ConfigDiff::new)
+                .add("rollback", ConfigRollback::new)
+                .add("delete", ConfigDelete::new)
+                .add("purge", ConfigPurge::new)
+                .add("gray", ConfigGrayCommands::tree)
+                .add("approval", ConfigApprovalCommands::tree)
+                .add("receipts", ConfigReceipts::new)
+                .add("watch", ConfigWatch::new)
+                .add("export", ConfigExport::new)
+                .add("import", ConfigImport::new)
+                .add("apply", ConfigApply::new)
+                .add("compare", ConfigCompare::new)
+                .add("promote", ConfigPromote::new)
+                .add("release", ConfigReleaseCommands::tree)
+                .add("schema", ConfigSchemaCommands::tree)
+                .add("key", ConfigKeyCommands::tree)
+                .add("retention", ConfigRetentionCommand::new);
     }
 }

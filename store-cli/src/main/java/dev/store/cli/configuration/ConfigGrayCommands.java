@@ -1,8 +1,8 @@
 package dev.store.cli.configuration;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
@@ -28,12 +28,12 @@ final class ConfigGrayCommands extends GroupCommand {
     }
 
     /** Builds {@code store config gray} with its subcommands. */
-    static CommandLine tree(Context context) {
-        return new CommandLine(new ConfigGrayCommands(context))
-                .addSubcommand(new ConfigGrayStart(context))
-                .addSubcommand(new ConfigGrayRuleCommand(context))
-                .addSubcommand(new ConfigGrayPromote(context))
-                .addSubcommand(new ConfigGrayAbort(context))
-                .addSubcommand(new ConfigGrayList(context));
+    static CommandGroup tree(Context context) {
+        return new CommandGroup(new ConfigGrayCommands(context))
+                .add("start", ConfigGrayStart::new)
+                .add("rule", ConfigGrayRuleCommand::new)
+                .add("promote", ConfigGrayPromote::new)
+                .add("abort", ConfigGrayAbort::new)
+                .add("list", ConfigGrayList::new);
     }
 }

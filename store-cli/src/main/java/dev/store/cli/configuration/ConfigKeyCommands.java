@@ -1,8 +1,8 @@
 package dev.store.cli.configuration;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store config key} command group: create and rotate the master key of secret entries. */
@@ -17,9 +17,9 @@ final class ConfigKeyCommands extends GroupCommand {
     }
 
     /** Builds {@code store config key} with its subcommands. */
-    static CommandLine tree(Context context) {
-        return new CommandLine(new ConfigKeyCommands(context))
-                .addSubcommand(new ConfigKeyAdd(context))
-                .addSubcommand(new ConfigKeyRotate(context));
+    static CommandGroup tree(Context context) {
+        return new CommandGroup(new ConfigKeyCommands(context))
+                .add("add", ConfigKeyAdd::new)
+                .add("rotate", ConfigKeyRotate::new);
     }
 }

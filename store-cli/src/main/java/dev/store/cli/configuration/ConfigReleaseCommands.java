@@ -1,8 +1,8 @@
 package dev.store.cli.configuration;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store config release} command group: list, show, abort and roll back staged releases. */
@@ -24,11 +24,11 @@ final class ConfigReleaseCommands extends GroupCommand {
     }
 
     /** Builds {@code store config release} with its subcommands. */
-    static CommandLine tree(Context context) {
-        return new CommandLine(new ConfigReleaseCommands(context))
-                .addSubcommand(new ConfigReleaseList(context))
-                .addSubcommand(new ConfigReleaseShow(context))
-                .addSubcommand(new ConfigReleaseAbort(context))
-                .addSubcommand(new ConfigReleaseRollback(context));
+    static CommandGroup tree(Context context) {
+        return new CommandGroup(new ConfigReleaseCommands(context))
+                .add("list", ConfigReleaseList::new)
+                .add("show", ConfigReleaseShow::new)
+                .add("abort", ConfigReleaseAbort::new)
+                .add("rollback", ConfigReleaseRollback::new);
     }
 }

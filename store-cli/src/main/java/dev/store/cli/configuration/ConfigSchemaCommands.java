@@ -1,8 +1,8 @@
 package dev.store.cli.configuration;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store config schema} command group: manage the JSON Schemas that validate published content. */
@@ -25,11 +25,11 @@ final class ConfigSchemaCommands extends GroupCommand {
     }
 
     /** Builds {@code store config schema} with its subcommands. */
-    static CommandLine tree(Context context) {
-        return new CommandLine(new ConfigSchemaCommands(context))
-                .addSubcommand(new ConfigSchemaSet(context))
-                .addSubcommand(new ConfigSchemaGet(context))
-                .addSubcommand(new ConfigSchemaList(context))
-                .addSubcommand(new ConfigSchemaDelete(context));
+    static CommandGroup tree(Context context) {
+        return new CommandGroup(new ConfigSchemaCommands(context))
+                .add("set", ConfigSchemaSet::new)
+                .add("get", ConfigSchemaGet::new)
+                .add("list", ConfigSchemaList::new)
+                .add("delete", ConfigSchemaDelete::new);
     }
 }

@@ -1,8 +1,8 @@
 package dev.store.cli.contexts;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store context} command group: manage contexts, which are saved connection profiles. */
@@ -31,12 +31,12 @@ public final class ContextCommands extends GroupCommand {
     }
 
     /** Builds {@code store context} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new ContextCommands(context))
-                .addSubcommand(new ContextList(context))
-                .addSubcommand(new ContextShow(context))
-                .addSubcommand(new ContextUse(context))
-                .addSubcommand(new ContextAdd(context))
-                .addSubcommand(new ContextRemove(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new ContextCommands(context))
+                .add("list", ContextList::new)
+                .add("show", ContextShow::new)
+                .add("use", ContextUse::new)
+                .add("add", ContextAdd::new)
+                .add("remove", ContextRemove::new);
     }
 }

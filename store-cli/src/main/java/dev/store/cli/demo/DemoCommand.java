@@ -1,6 +1,7 @@
 package dev.store.cli.demo;
 
 import dev.store.api.client.StoreClient;
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.StreamCommand;
 import dev.store.cli.error.ExitCode;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.io.OutputStreamWriter;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store demo} command: demonstrate Store's features with a small payment system on a running cluster. */
@@ -29,10 +29,10 @@ public final class DemoCommand extends StreamCommand {
     }
 
     /** Builds the command with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new DemoCommand(context))
-                .addSubcommand(new DemoFill(context))
-                .addSubcommand(new DemoClear(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new DemoCommand(context))
+                .add("fill", DemoFill::new)
+                .add("clear", DemoClear::new);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package dev.store.cli.leases;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store lease} command group: grant, keep alive, show and revoke leases. */
@@ -27,12 +27,12 @@ public final class LeaseCommands extends GroupCommand {
     }
 
     /** Builds {@code store lease} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new LeaseCommands(context))
-                .addSubcommand(new LeaseGrant(context))
-                .addSubcommand(new LeaseKeepAlive(context))
-                .addSubcommand(new LeaseTtl(context))
-                .addSubcommand(new LeaseList(context))
-                .addSubcommand(new LeaseRevoke(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new LeaseCommands(context))
+                .add("grant", LeaseGrant::new)
+                .add("keep-alive", LeaseKeepAlive::new)
+                .add("ttl", LeaseTtl::new)
+                .add("list", LeaseList::new)
+                .add("revoke", LeaseRevoke::new);
     }
 }

@@ -2,11 +2,11 @@ package dev.store.cli.locks;
 
 import dev.store.api.client.StoreClient;
 import dev.store.api.locks.LockSpec;
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -53,10 +53,10 @@ public final class LockCommand extends HoldingCommand {
     }
 
     /** Builds {@code store lock} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new LockCommand(context))
-                .addSubcommand(new LockList(context))
-                .addSubcommand(new LockShow(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new LockCommand(context))
+                .add("list", LockList::new)
+                .add("show", LockShow::new);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package dev.store.cli.members;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store member} command group: list, add, promote and remove members; transfer leadership. */
@@ -25,12 +25,12 @@ public final class MemberCommands extends GroupCommand {
     }
 
     /** Builds {@code store member} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new MemberCommands(context))
-                .addSubcommand(new MemberList(context))
-                .addSubcommand(new MemberAdd(context))
-                .addSubcommand(new MemberPromote(context))
-                .addSubcommand(new MemberRemove(context))
-                .addSubcommand(new MemberTransferLeader(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new MemberCommands(context))
+                .add("list", MemberList::new)
+                .add("add", MemberAdd::new)
+                .add("promote", MemberPromote::new)
+                .add("remove", MemberRemove::new)
+                .add("transfer-leader", MemberTransferLeader::new);
     }
 }

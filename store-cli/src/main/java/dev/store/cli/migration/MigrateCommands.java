@@ -1,8 +1,8 @@
 package dev.store.cli.migration;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store migrate} command group. */
@@ -13,7 +13,7 @@ public final class MigrateCommands extends GroupCommand {
     }
 
     /** Builds {@code store migrate} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new MigrateCommands(context)).addSubcommand(new MigrateFrom(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new MigrateCommands(context)).add("from", MigrateFrom::new);
     }
 }

@@ -1,8 +1,8 @@
 package dev.store.cli.namespaces;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store namespace} command group: list namespaces and their usage, set quotas, and delete namespaces. */
@@ -23,10 +23,10 @@ public final class NamespaceCommands extends GroupCommand {
     }
 
     /** Builds {@code store namespace} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new NamespaceCommands(context))
-                .addSubcommand(new NamespaceList(context))
-                .addSubcommand(new NamespaceQuota(context))
-                .addSubcommand(new NamespaceDelete(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new NamespaceCommands(context))
+                .add("list", NamespaceList::new)
+                .add("quota", NamespaceQuota::new)
+                .add("delete", NamespaceDelete::new);
     }
 }

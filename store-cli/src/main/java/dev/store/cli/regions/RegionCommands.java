@@ -1,8 +1,8 @@
 package dev.store.cli.regions;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store region} command group: link clusters, copy services and configuration, and evacuate a region. */
@@ -26,15 +26,15 @@ public final class RegionCommands extends GroupCommand {
     }
 
     /** Builds {@code store region} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new RegionCommands(context))
-                .addSubcommand(new RegionStatus(context))
-                .addSubcommand(new RegionAdd(context))
-                .addSubcommand(new RegionImportCommand(context))
-                .addSubcommand(new RegionPause(context))
-                .addSubcommand(new RegionResume(context))
-                .addSubcommand(new RegionDetach(context))
-                .addSubcommand(new RegionRemove(context))
-                .addSubcommand(new RegionEvacuate(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new RegionCommands(context))
+                .add("status", RegionStatus::new)
+                .add("add", RegionAdd::new)
+                .add("import", RegionImportCommand::new)
+                .add("pause", RegionPause::new)
+                .add("resume", RegionResume::new)
+                .add("detach", RegionDetach::new)
+                .add("remove", RegionRemove::new)
+                .add("evacuate", RegionEvacuate::new);
     }
 }

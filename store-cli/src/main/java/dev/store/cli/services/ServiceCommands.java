@@ -1,8 +1,8 @@
 package dev.store.cli.services;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store service} command group: register, discover and watch service instances. */
@@ -28,17 +28,17 @@ public final class ServiceCommands extends GroupCommand {
     }
 
     /** Builds {@code store service} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new ServiceCommands(context))
-                .addSubcommand(new ServiceRegister(context))
-                .addSubcommand(new ServiceDeregister(context))
-                .addSubcommand(new ServiceList(context))
-                .addSubcommand(new ServiceResolve(context))
-                .addSubcommand(new ServiceWatchCommand(context))
-                .addSubcommand(new ServiceDrain(context))
-                .addSubcommand(new ServiceWeight(context))
-                .addSubcommand(new ServiceCheck(context))
-                .addSubcommand(new ServicePolicyCommand(context))
-                .addSubcommand(new ServiceForget(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new ServiceCommands(context))
+                .add("register", ServiceRegister::new)
+                .add("deregister", ServiceDeregister::new)
+                .add("list", ServiceList::new)
+                .add("resolve", ServiceResolve::new)
+                .add("watch", ServiceWatchCommand::new)
+                .add("drain", ServiceDrain::new)
+                .add("weight", ServiceWeight::new)
+                .add("check", ServiceCheck::new)
+                .add("policy", ServicePolicyCommand::new)
+                .add("forget", ServiceForget::new);
     }
 }

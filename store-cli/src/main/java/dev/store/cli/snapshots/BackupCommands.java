@@ -1,8 +1,8 @@
 package dev.store.cli.snapshots;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store backup} command group: list, check or restore the continuous backup. */
@@ -25,11 +25,11 @@ public final class BackupCommands extends GroupCommand {
     }
 
     /** Builds {@code store backup} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new BackupCommands(context))
-                .addSubcommand(new BackupList(context))
-                .addSubcommand(new BackupVerify(context))
-                .addSubcommand(new BackupNow(context))
-                .addSubcommand(new BackupRestore(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new BackupCommands(context))
+                .add("list", BackupList::new)
+                .add("verify", BackupVerify::new)
+                .add("now", BackupNow::new)
+                .add("restore", BackupRestore::new);
     }
 }

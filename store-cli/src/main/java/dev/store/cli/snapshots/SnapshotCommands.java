@@ -1,8 +1,8 @@
 package dev.store.cli.snapshots;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store snapshot} command group: back up the cluster to a file, or restore a backup. */
@@ -24,10 +24,10 @@ public final class SnapshotCommands extends GroupCommand {
     }
 
     /** Builds {@code store snapshot} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new SnapshotCommands(context))
-                .addSubcommand(new SnapshotSave(context))
-                .addSubcommand(new SnapshotVerify(context))
-                .addSubcommand(new SnapshotRestore(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new SnapshotCommands(context))
+                .add("save", SnapshotSave::new)
+                .add("verify", SnapshotVerify::new)
+                .add("restore", SnapshotRestore::new);
     }
 }

@@ -1,8 +1,8 @@
 package dev.store.cli.traffic;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store gateway} command group: manage API gateways. */
@@ -29,15 +29,15 @@ public final class GatewayCommands extends GroupCommand {
     }
 
     /** Builds {@code store gateway} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new GatewayCommands(context))
-                .addSubcommand(new GatewayApply(context))
-                .addSubcommand(new GatewayGet(context))
-                .addSubcommand(new GatewayList(context))
-                .addSubcommand(new GatewayExplain(context))
-                .addSubcommand(new GatewayDiff(context))
-                .addSubcommand(new GatewayHistory(context))
-                .addSubcommand(new GatewayRollback(context))
-                .addSubcommand(new GatewayDelete(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new GatewayCommands(context))
+                .add("apply", GatewayApply::new)
+                .add("get", GatewayGet::new)
+                .add("list", GatewayList::new)
+                .add("explain", GatewayExplain::new)
+                .add("diff", GatewayDiff::new)
+                .add("history", GatewayHistory::new)
+                .add("rollback", GatewayRollback::new)
+                .add("delete", GatewayDelete::new);
     }
 }

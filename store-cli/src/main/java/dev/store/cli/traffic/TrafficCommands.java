@@ -1,8 +1,8 @@
 package dev.store.cli.traffic;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /**
@@ -30,15 +30,15 @@ public final class TrafficCommands extends GroupCommand {
     }
 
     /** Builds {@code store traffic} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new TrafficCommands(context))
-                .addSubcommand(new TrafficApply(context))
-                .addSubcommand(new TrafficGet(context))
-                .addSubcommand(new TrafficList(context))
-                .addSubcommand(new TrafficExplain(context))
-                .addSubcommand(new TrafficDiff(context))
-                .addSubcommand(new TrafficHistory(context))
-                .addSubcommand(new TrafficRollback(context))
-                .addSubcommand(new TrafficDelete(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new TrafficCommands(context))
+                .add("apply", TrafficApply::new)
+                .add("get", TrafficGet::new)
+                .add("list", TrafficList::new)
+                .add("explain", TrafficExplain::new)
+                .add("diff", TrafficDiff::new)
+                .add("history", TrafficHistory::new)
+                .add("rollback", TrafficRollback::new)
+                .add("delete", TrafficDelete::new);
     }
 }

@@ -1,16 +1,27 @@
 package dev.store.cli.training;
 
 import com.google.protobuf.MessageLite;
+import dev.store.api.v1.ConfigEntry;
+import dev.store.api.v1.ConfigGetResponse;
+import dev.store.api.v1.ConfigHistoryResponse;
+import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigListResponse;
 import dev.store.api.v1.DeleteResponse;
 import dev.store.api.v1.DeleteResult;
 import dev.store.api.v1.GetResponse;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.Instance;
+import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.KeyValue;
-import dev.store.api.v1.LeaseListResponse;
+import dev.store.api.v1.ListServicesResponse;
+import dev.store.api.v1.Port;
 import dev.store.api.v1.PutResponse;
 import dev.store.api.v1.PutResult;
 import dev.store.api.v1.RangeResponse;
 import dev.store.api.v1.RangeResult;
+import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ResponseHeader;
+import dev.store.api.v1.ServiceSummary;
 import io.grpc.okhttp.internal.framed.ErrorCode;
 import io.grpc.okhttp.internal.framed.FrameReader;
 import io.grpc.okhttp.internal.framed.FrameWriter;
@@ -33,7 +44,6 @@ import okio.BufferedSink;
 import okio.BufferedSource;
 import okio.ByteString;
 import okio.Okio;
-import org.jspecify.annotations.Nullable;
 
 /** A stub member for {@link Training}, which returns a fixed response for each method. */
 final class StubMember implements Closeable {
@@ -95,7 +105,7 @@ final class StubMember implements Closeable {
         server.close();
     }
 
-    private static @Nullable MessageLite responseFor(String path) {
+    private static MessageLite responseFor(String path) {
         ResponseHeader header = ResponseHeader.newBuilder().setRevision(1).build();
         KeyValue entry = KeyValue.newBuilder()
                 .setKey(com.google.protobuf.ByteString.copyFromUtf8("key"))
@@ -104,6 +114,12 @@ final class StubMember implements Closeable {
                 .setModRevision(1)
                 .setVersion(1)
                 .setModifiedAtMs(1)
+                .build();
+        ConfigEntry version = ConfigEntry.newBuilder()
+                .setKey(ConfigKey.newBuilder().setGroup("group").setName("name"))
+                .setVersion(1)
+                .setPublishedAtMs(1)
+                .putLabels("a", "b")
                 .build();
         return switch (path) {
             case "/store.v1.KV/Get" ->
@@ -126,9 +142,27 @@ final class StubMember implements Closeable {
                                 .setCount(1)
                                 .setRevision(1))
                         .build();
-            case "/store.v1.Lease/List" ->
-                LeaseListResponse.newBuilder().setHeader(header).build();
-            default -> null;
+            case "/store.v1.Config/List" ->
+                ConfigListResponse.newBuilder().addEntries(version).build();
+            case "/store.v1.Config/Get" ->
+                ConfigGetResponse.newBuilder().setEntry(version).build();
+            case "/store.v1.Config/History" ->
+                ConfigHistoryResponse.newBuilder().addVersions(version).build();
+            case "/store.v1.Discovery/ListServices" ->
+                ListServicesResponse.newBuilder()
+                        .addServices(ServiceSummary.newBuilder().setService("name"))
+                        .build();
+            case "/store.v1.Discovery/Resolve" ->
+                ResolveResponse.newBuilder()
+                        .setKnown(true)
+                        .addInstances(InstanceState.newBuilder()
+                                .setStatus(HealthStatus.HEALTH_STATUS_PASSING)
+                                .setInstance(Instance.newBuilder()
+                                        .addPorts(Port.newBuilder().setNumber(80))
+                                        .putMetadata("a", "b")))
+                        .build();
+            // Every message can be empty.
+            default -> ResponseHeader.getDefaultInstance();
         };
     }
 
@@ -144,11 +178,10 @@ final class StubMember implements Closeable {
 
         /** Sends the response if a complete request has arrived. */
         void respond() throws IOException {
-            MessageLite response = responseFor(path);
-            if (pendingStream == 0 || response == null) {
+            if (pendingStream == 0) {
                 return;
             }
-            byte[] message = response.toByteArray();
+            byte[] message = responseFor(path).toByteArray();
             Buffer data = new Buffer();
             data.writeByte(0);
             data.writeInt(message.length);

@@ -31,6 +31,12 @@ public final class Training {
         {"0", "range", "key", "--prefix"},
         {"0", "range", "key", "--prefix", "-o", "json"},
         {"0", "lease", "list"},
+        {"0", "config", "list"},
+        {"0", "config", "get", "group/name"},
+        {"0", "config", "history", "group/name"},
+        {"0", "service", "list"},
+        {"0", "service", "resolve", "name"},
+        {"0", "member", "list"},
         {"2", "get", "key", "--rev", "x"},
         {"0", "get", "--help"},
         {"0", "--help"}

@@ -1,8 +1,8 @@
 package dev.store.cli.xds;
 
+import dev.store.cli.command.CommandGroup;
 import dev.store.cli.command.Context;
 import dev.store.cli.command.GroupCommand;
-import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** The {@code store xds} command group: configure and inspect xDS clients: gRPC applications and proxies. */
@@ -23,11 +23,11 @@ public final class XdsCommands extends GroupCommand {
     }
 
     /** Builds {@code store xds} with its subcommands. */
-    public static CommandLine tree(Context context) {
-        return new CommandLine(new XdsCommands(context))
-                .addSubcommand(new XdsBootstrap(context))
-                .addSubcommand(new XdsClients(context))
-                .addSubcommand(new XdsDump(context))
-                .addSubcommand(new XdsDrain(context));
+    public static CommandGroup tree(Context context) {
+        return new CommandGroup(new XdsCommands(context))
+                .add("bootstrap", XdsBootstrap::new)
+                .add("clients", XdsClients::new)
+                .add("dump", XdsDump::new)
+                .add("drain", XdsDrain::new);
     }
 }
