@@ -9,26 +9,31 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code bench interfaces}: times each route of the HTTP adapters beside the server that it replaces. */
+/** {@code bench interfaces}: times each route, method and command, beside the server that it replaces. */
 @Command(
         name = "interfaces",
         mixinStandardHelpOptions = true,
         showDefaultValues = true,
         description =
-                "Times each route of Consul's, Eureka's and Spring Cloud Config's API on three Store nodes and on the real server,"
-                        + " in turn. A ratio is Store's rate divided by the peer's. The growth is that of Store's time at ten times the data,"
-                        + " divided by that of the response. Run `tests/install-peers consul eureka-server config-server` first.")
+                "Times each route, method and command on three Store nodes and, in turn, on the real server. A ratio is Store's rate"
+                        + " divided by the peer's. The growth is that of Store's time at ten times the data, divided by that of the"
+                        + " response. Run `tests/install-peers consul eureka-server config-server` and `bench/build-etcd` first.")
 final class InterfacesCommand implements Callable<Integer> {
-    @Parameters(paramLabel = "API", description = "consul, eureka or spring.")
+    @Parameters(
+            paramLabel = "API",
+            description = "commands, consul, dns, etcd, etcd-json, eureka, grpc, json, spring or zookeeper.")
     private List<String> apis = List.copyOf(InterfacesBenchmark.apis());
 
     @Option(names = "--only", paramLabel = "REGEX", description = "Run only the requests whose name contains a match.")
     private Pattern only = Pattern.compile("");
 
     @Option(names = "--millis", description = "Length of each measurement interval.")
-    private int millis = 700;
+    private int millis = 400;
 
-    @Option(names = "--passes", description = "How often all requests run at each size. The last time counts.")
+    @Option(
+            names = "--passes",
+            description =
+                    "How often all requests run at the usual size. The first time counts as cold, and the last as warm.")
     private int passes = 2;
 
     @Override
@@ -40,6 +45,7 @@ final class InterfacesCommand implements Callable<Integer> {
         InterfacesBenchmark benchmark =
                 new InterfacesBenchmark(Checkout.find(), only, Duration.ofMillis(millis), passes);
         apis.forEach(api -> System.out.println(benchmark.measure(api)));
-        return 0;
+        benchmark.failures().forEach((script, error) -> System.err.println("bench: failed: " + script + ": " + error));
+        return benchmark.failures().isEmpty() ? 0 : 1;
     }
 }

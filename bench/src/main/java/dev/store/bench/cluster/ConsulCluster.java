@@ -2,6 +2,8 @@ package dev.store.bench.cluster;
 
 import dev.store.harness.HarnessException;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -19,19 +21,25 @@ import java.util.Map;
 public final class ConsulCluster extends Cluster {
     private static final int GOSSIP = 1;
     private static final int RAFT = 2;
+    private static final int DNS = 3;
 
     private final Path program;
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(2)).build();
 
     private ConsulCluster(Path program, int size) {
-        super(size, 3);
+        super(size, 4);
         this.program = program;
     }
 
     /** Starts a cluster and waits until each server knows the leader. */
     public static ConsulCluster start(Path program, int size) {
         return started(new ConsulCluster(program, size));
+    }
+
+    /** Returns a server's DNS address. */
+    public InetSocketAddress dnsAddress(int node) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port(node, DNS));
     }
 
     @Override
@@ -50,7 +58,7 @@ public final class ConsulCluster extends Cluster {
                 "-serf-lan-port=" + port(node, GOSSIP),
                 "-server-port=" + port(node, RAFT),
                 "-serf-wan-port=-1",
-                "-dns-port=-1",
+                "-dns-port=" + port(node, DNS),
                 "-grpc-port=-1",
                 "-retry-interval=1s",
                 "-hcl=limits { http_max_conns_per_client = 100000 }",

@@ -27,6 +27,8 @@ public final class LocalCluster extends Cluster {
         DEFAULT(2),
         /** The ZooKeeper, Raft and client ports, so that the cluster's endpoints are the ZooKeeper ports. */
         ZOOKEEPER(3),
+        /** The client and Raft ports, an unused one, and the DNS port. */
+        DNS(4),
         /** The client, Raft, HTTP, DNS and ZooKeeper ports. */
         ALL(5);
 
@@ -96,12 +98,17 @@ public final class LocalCluster extends Cluster {
         return started(new LocalCluster(new Distribution(home).command(), size, 0, false, "", Listeners.ZOOKEEPER));
     }
 
+    /** Starts a cluster with default settings and {@code dns.listen}. */
+    public static LocalCluster startWithDns(Path home, int size) {
+        return started(new LocalCluster(new Distribution(home).command(), size, 0, false, "", Listeners.DNS));
+    }
+
     /** Starts a secure cluster that serves every protocol, has a master key, and backs up to {@link #backupDirectory}. */
     public static LocalCluster startWithAllProtocols(Path home, int size) {
         return started(new LocalCluster(new Distribution(home).command(), size, 0, true, "", Listeners.ALL));
     }
 
-    /** Returns a node's DNS address, in a cluster with all protocols. */
+    /** Returns a node's DNS address, in a cluster that serves this protocol. */
     public InetSocketAddress dnsAddress(int node) {
         return new InetSocketAddress(InetAddress.getLoopbackAddress(), port(node, 3));
     }
@@ -260,7 +267,9 @@ public final class LocalCluster extends Cluster {
         } else {
             yaml += "http:\n  listen: \"\"\n";
         }
-        if (listeners != Listeners.DEFAULT) {
+        if (listeners == Listeners.DNS) {
+            yaml += "dns:\n  listen: \"127.0.0.1:" + port(node, 3) + "\"\n";
+        } else if (listeners != Listeners.DEFAULT) {
             yaml += "zookeeper:\n  listen: \"" + zookeeperEndpoint(node) + "\"\n";
         }
         Path config = Files.writeString(settingsFile(node), yaml + backupYaml);

@@ -1,46 +1,55 @@
 package dev.store.bench.interfaces;
 
+import dev.store.bench.cluster.Cluster;
 import dev.store.bench.cluster.ConsulCluster;
+import dev.store.bench.cluster.LocalCluster;
 import dev.store.harness.PeerProcess;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Consul's API, beside three Consul servers. */
-final class ConsulApi implements Api {
-    @Override
-    public String prefix() {
-        return "/v1/";
+/** Consul's HTTP API, or its DNS interface, beside three Consul servers. */
+record ConsulApi(List<Target> targets, List<Target> overHttp) implements Api {
+    /** The clients accept no compression, which would cost Consul more than it saves on loopback. */
+    static Api http(Testbed testbed) {
+        List<Target> targets = List.of(http("Store", testbed.startStore()), http("Consul", startConsul(testbed)));
+        return new ConsulApi(targets, targets);
     }
 
-    /** Compression would cost Consul more than it saves on loopback. */
-    @Override
-    public Map<String, String> headers() {
-        return Map.of();
+    static Api dns(Testbed testbed) {
+        LocalCluster store = testbed.add(LocalCluster.startWithDns(testbed.home(), Testbed.NODES));
+        ConsulCluster consul = startConsul(testbed);
+        return new ConsulApi(
+                List.of(
+                        new Target(
+                                "Store",
+                                store.pids(),
+                                clients -> new DnsTransport(store::dnsAddress, clients, "store")),
+                        new Target(
+                                "Consul",
+                                consul.pids(),
+                                clients -> new DnsTransport(consul::dnsAddress, clients, "consul"))),
+                List.of(http("Store", store), http("Consul", consul)));
+    }
+
+    private static ConsulCluster startConsul(Testbed testbed) {
+        return testbed.add(ConsulCluster.start(Path.of(PeerProcess.program("consul")), Testbed.NODES));
+    }
+
+    private static Target http(String name, Cluster cluster) {
+        return Target.http(name, cluster.endpoints(), cluster.pids(), "/v1/", Map.of());
     }
 
     @Override
-    public Target startPeer(Path directory) {
-        ConsulCluster cluster = ConsulCluster.start(Path.of(PeerProcess.program("consul")), InterfacesBenchmark.NODES);
-        return new Target(cluster.endpoints(), prefix(), cluster.pids(), cluster::close);
-    }
-
-    @Override
-    public void seed(Target store, Target peer, DataSet before, DataSet data) {
+    public void seed(DataSet before, DataSet data) {
         List<Script.Step> steps = new ArrayList<>();
-        for (int i = before.instances(); i < data.instances(); i++) {
-            steps.add(register("service-" + i / DataSet.INSTANCES_PER_SERVICE, "instance-" + i, i));
-        }
-        for (int i = before.largeService(); i < data.largeService(); i++) {
-            steps.add(register("large", "large-" + i, 20 * i + i % 20));
-        }
-        for (int i = before.keys(); i < data.keys(); i++) {
-            steps.add(new Script.Step("PUT", "kv/" + DataSet.key(i), DataSet.value(i)));
-        }
-        for (Target target : List.of(store, peer)) {
-            try (Driver driver = new Driver(target, headers())) {
-                driver.sendAll(steps);
+        data.instancesAfter(before).forEach(each -> steps.add(register(each.service(), each.id(), each.number())));
+        data.keysAfter(before)
+                .forEach(i -> steps.add(new Script.Step("PUT", "kv/" + DataSet.key(i), DataSet.value(i))));
+        for (Target target : overHttp) {
+            target.sendAll(steps);
+            try (Driver driver = new Driver(target, Testbed.NODES)) {
                 driver.sendToEach(new Script.Step("PUT", "agent/service/register", """
                         {"Name": "local", "Port": 80, "Check": {"CheckID": "beat", "TTL": "1h", "Status": "passing"}}"""));
             }

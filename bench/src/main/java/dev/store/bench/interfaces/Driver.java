@@ -1,39 +1,43 @@
 package dev.store.bench.interfaces;
 
-import dev.store.bench.load.HttpClients;
+import com.google.common.util.concurrent.Uninterruptibles;
 import dev.store.bench.stats.ProcessStats;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.BinaryOperator;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests to one target in a closed loop. Any response other than 2xx ends the benchmark. */
+/** Sends requests to one target in a closed loop. A failed request ends the loop. */
 final class Driver implements AutoCloseable {
     static final int CLIENTS = 8;
+    static final int SEEDING_CLIENTS = 32;
 
-    private static final Pattern ID = Pattern.compile("^\\{\\s*\"ID\":\\s*\"([^\"]+)");
+    private static final int MIN_RUNS = 3;
+
+    /** How long blocking queries get to reach the server before the change. */
+    private static final Duration SETTLING = Duration.ofMillis(150);
 
     /** @param bytes those of the responses to one run of the script, as they were sent */
     record Result(double perSecond, double cpuMicros, double bytes) {}
 
     private final Target target;
-    private final Map<String, String> headers;
-    private final HttpClients http;
+    private final int clients;
+    private final Transport transport;
+    private final LongAdder runs = new LongAdder();
+    private final LongAdder bytes = new LongAdder();
 
-    Driver(Target target, Map<String, String> headers) {
+    Driver(Target target, int clients) {
         this.target = target;
-        this.headers = headers;
-        this.http = new HttpClients(target.endpoints(), CLIENTS, 1);
+        this.clients = clients;
+        // The additional client makes the change that the others wait for.
+        this.transport = target.connect().apply(clients + 1);
     }
 
     /** Sends each step once, in any order. */
@@ -41,59 +45,91 @@ final class Driver implements AutoCloseable {
         AtomicInteger next = new AtomicInteger();
         loop(client -> {
             int index = next.getAndIncrement();
-            return index < steps.size() ? send(client, steps.get(index)) : null;
+            return index < steps.size() ? transport.send(client, steps.get(index)) : null;
         });
     }
 
     /** Sends a step on each connection, and so to every member. */
     void sendToEach(Script.Step step) {
-        for (int client = 0; client < CLIENTS; client++) {
-            var _ = send(client, step).join();
+        for (int client = 0; client < clients; client++) {
+            var _ = transport.send(client, step).join();
         }
     }
 
-    /** Repeats a script for about this time. */
+    /** Runs a script once. */
+    void run(Script script, DataSet data) {
+        var _ = run(script, 0, new Variables(data, new SplittableRandom(0), 0)).join();
+    }
+
+    private CompletableFuture<?> run(Script script, int client, Variables variables) {
+        CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+        for (Script.Step step : script.steps()) {
+            done = done.thenCompose(_ -> transport.send(client, variables.fill(step)))
+                    .thenAccept(reply -> {
+                        bytes.add(reply.bytes());
+                        variables.add(reply);
+                    });
+        }
+        return done.thenRun(runs::increment);
+    }
+
+    /** Repeats a script for about this time, after an untimed first round, which opens the connections. */
     Result time(Script script, DataSet data, Duration time) {
-        List<SplittableRandom> randoms =
-                IntStream.range(0, CLIENTS).mapToObj(SplittableRandom::new).toList();
-        LongAdder runs = new LongAdder();
-        LongAdder bytes = new LongAdder();
+        List<SplittableRandom> randoms = IntStream.rangeClosed(0, clients)
+                .mapToObj(SplittableRandom::new)
+                .toList();
+        IntFunction<Variables> variables = client -> new Variables(data, randoms.get(client), client);
+        if (!script.wakesWaiters() && clients > 1) {
+            loop(client -> runs.sum() == 0 ? run(script, client, variables.apply(client)) : null);
+        }
+        runs.reset();
+        bytes.reset();
         ProcessStats before = ProcessStats.of(target.pids());
         long start = System.nanoTime();
-        loop(client -> {
-            if (runs.sum() > 0 && System.nanoTime() - start > time.toNanos()) {
-                return null;
+        BooleanSupplier more = () -> runs.sum() < MIN_RUNS || System.nanoTime() - start < time.toNanos();
+        long nanos = 0;
+        if (script.wakesWaiters()) {
+            while (more.getAsBoolean()) {
+                nanos += wake(script, variables.apply(clients));
             }
-            BinaryOperator<String> fill = data.fill(randoms.get(client), client);
-            CompletableFuture<String> lastId = CompletableFuture.completedFuture("");
-            for (Script.Step step : script.steps()) {
-                lastId = lastId.thenCompose(id -> send(
-                                client,
-                                new Script.Step(
-                                        step.method(), fill.apply(step.path(), id), fill.apply(step.body(), id)))
-                        .thenApply(response -> {
-                            bytes.add(response.bytes());
-                            Matcher received = ID.matcher(response.body());
-                            return received.lookingAt() ? received.group(1) : id;
-                        }));
-            }
-            return lastId.thenRun(runs::increment);
-        });
+        } else {
+            loop(client -> more.getAsBoolean() ? run(script, client, variables.apply(client)) : null);
+            nanos = System.nanoTime() - start;
+        }
         double count = runs.doubleValue();
         return new Result(
-                count * 1e9 / (System.nanoTime() - start),
+                count * 1e9 / nanos,
                 ProcessStats.of(target.pids()).since(before).cpuMicros() / count,
                 bytes.doubleValue() / count);
     }
 
+    /** Returns the time from the start of a change until the last waiter has its response. */
+    private long wake(Script script, Variables variables) {
+        Script.Step query = variables.fill(script.steps().getFirst());
+        long index = transport.send(clients, query).join().index();
+        Script.Step blocking = new Script.Step(query.method(), query.path() + "&wait=20s&index=" + index, "");
+        List<CompletableFuture<Transport.Reply>> waiters = IntStream.range(0, clients)
+                .mapToObj(client -> transport.send(client, blocking))
+                .toList();
+        Uninterruptibles.sleepUninterruptibly(SETTLING);
+        long start = System.nanoTime();
+        CompletableFuture<?> change =
+                transport.send(clients, variables.fill(script.steps().getLast()));
+        waiters.forEach(waiter -> bytes.add(waiter.join().bytes()));
+        long nanos = System.nanoTime() - start;
+        var _ = change.join();
+        runs.increment();
+        return nanos;
+    }
+
     /** Gives each client work until the function returns null for it. */
-    private static void loop(IntFunction<@Nullable CompletableFuture<?>> work) {
+    private void loop(IntFunction<@Nullable CompletableFuture<?>> work) {
         List<CompletableFuture<Boolean>> ends =
-                Stream.generate(CompletableFuture<Boolean>::new).limit(CLIENTS).toList();
-        for (int client = 0; client < CLIENTS; client++) {
+                Stream.generate(CompletableFuture<Boolean>::new).limit(clients).toList();
+        for (int client = 0; client < clients; client++) {
             next(work, client, ends.get(client));
         }
-        ends.forEach(CompletableFuture::join);
+        CompletableFuture.allOf(ends.toArray(CompletableFuture<?>[]::new)).join();
     }
 
     private static void next(
@@ -103,28 +139,14 @@ final class Driver implements AutoCloseable {
             end.complete(true);
             return;
         }
-        var _ = step.whenComplete((_, failure) -> {
-            if (failure == null) {
-                next(work, client, end);
-            } else {
-                end.completeExceptionally(failure);
-            }
+        var _ = step.thenRun(() -> next(work, client, end)).exceptionally(failure -> {
+            end.completeExceptionally(failure);
+            return null;
         });
-    }
-
-    private CompletableFuture<HttpClients.Response> send(int client, Script.Step step) {
-        return http.send(client, step.method(), target.prefix() + step.path(), step.body(), headers)
-                .thenApply(response -> {
-                    if (response.status() / 100 != 2) {
-                        throw new IllegalStateException(step.method() + " " + step.path() + " at " + target.endpoints()
-                                + ": " + response.status() + " " + response.body());
-                    }
-                    return response;
-                });
     }
 
     @Override
     public void close() {
-        http.close();
+        transport.close();
     }
 }

@@ -1,48 +1,42 @@
 package dev.store.bench.interfaces;
 
-import java.nio.file.Path;
-import java.util.ArrayList;
+import dev.store.bench.cluster.LocalCluster;
 import java.util.List;
 import java.util.Map;
 
 /** Eureka's API, beside one Eureka server, which replicates and stores nothing. */
 final class EurekaApi implements Api {
-    @Override
-    public String prefix() {
-        return "/eureka/";
-    }
-
-    @Override
-    public Map<String, String> headers() {
-        return Map.of("Accept", "application/json", "Accept-Encoding", "gzip", "Content-Type", "application/json");
-    }
+    private static final String PREFIX = "/eureka/";
+    private static final Map<String, String> HEADERS =
+            Map.of("Accept", "application/json", "Accept-Encoding", "gzip", "Content-Type", "application/json");
 
     /** It has its cache of responses, but not the second one that is 30 s behind. */
-    @Override
-    public Target startPeer(Path directory) {
-        return Api.startJava(
-                "eureka-server",
-                "peer.EurekaServer",
-                prefix(),
-                "apps",
-                directory,
-                "--eureka.server.response-cache-auto-expiration-in-seconds=180");
+    private static final Testbed.JavaServer EUREKA = new Testbed.JavaServer(
+            "eureka-server",
+            "peer.EurekaServer",
+            "apps",
+            List.of("--eureka.server.response-cache-auto-expiration-in-seconds=180"));
+
+    private final List<Target> targets;
+
+    EurekaApi(Testbed testbed) {
+        LocalCluster store = testbed.startStore();
+        targets = List.of(
+                Target.http("Store", store.endpoints(), store.pids(), PREFIX, HEADERS),
+                testbed.start(EUREKA, store.directory(), PREFIX, HEADERS));
     }
 
     @Override
-    public void seed(Target store, Target peer, DataSet before, DataSet data) {
-        List<Script.Step> steps = new ArrayList<>();
-        for (int i = before.instances(); i < data.instances(); i++) {
-            steps.add(register("service-" + i / DataSet.INSTANCES_PER_SERVICE, "instance-" + i, i));
-        }
-        for (int i = before.largeService(); i < data.largeService(); i++) {
-            steps.add(register("large", "large-" + i, i));
-        }
-        for (Target target : List.of(store, peer)) {
-            try (Driver driver = new Driver(target, headers())) {
-                driver.sendAll(steps);
-            }
-        }
+    public List<Target> targets() {
+        return targets;
+    }
+
+    @Override
+    public void seed(DataSet before, DataSet data) {
+        List<Script.Step> steps = data.instancesAfter(before).stream()
+                .map(each -> register(each.service(), each.id(), each.number()))
+                .toList();
+        targets.forEach(target -> target.sendAll(steps));
     }
 
     private static Script.Step register(String application, String id, int number) {

@@ -1,55 +1,51 @@
 package dev.store.bench.interfaces;
 
-import dev.store.bench.cluster.LocalCluster;
 import dev.store.bench.compare.BlockOrder;
-import dev.store.bench.stats.MarkdownTable;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 
 /** Times the scripts of one API on Store and on its real server, in turn, at a usual size and at ten times that. */
 public final class InterfacesBenchmark {
-    static final int NODES = 3;
+    private static final DataSet USUAL = new DataSet(1);
+    private static final DataSet LARGE = new DataSet(10);
 
-    private static final List<DataSet> SIZES = List.of(new DataSet(1), new DataSet(10));
+    /** @param scripts the name of a resource */
+    private record Subject(String scripts, Function<Testbed, Api> start) {}
 
-    /** The results of one script at one size. */
-    private record Pair(Driver.Result store, Driver.Result peer) {
-        double speedup() {
-            return store.perSecond() / peer.perSecond();
-        }
-    }
-
-    /** @param cold the first pass at the usual size */
-    private record Row(String name, Pair cold, Pair usual, Pair large) {
-        double worst() {
-            return Math.min(usual.speedup(), large.speedup());
-        }
-
-        /** By how much more Store's time grows than its response. */
-        double growth() {
-            return usual.store.perSecond()
-                    / large.store.perSecond()
-                    / Math.max(1, large.store.bytes() / Math.max(1, usual.store.bytes()));
-        }
-    }
+    private static final Map<String, Subject> APIS = new TreeMap<>(Map.of(
+            "commands", new Subject("commands", StoreApi::commands),
+            "consul", new Subject("consul", ConsulApi::http),
+            "dns", new Subject("dns", ConsulApi::dns),
+            "etcd", new Subject("etcd", EtcdApi::grpc),
+            "etcd-json", new Subject("etcd", EtcdApi::json),
+            "eureka", new Subject("eureka", EurekaApi::new),
+            "grpc", new Subject("store", StoreApi::grpc),
+            "json", new Subject("store", StoreApi::json),
+            "spring", new Subject("spring", SpringApi::new),
+            "zookeeper", new Subject("zookeeper", ZookeeperApi::new)));
 
     private final Path home;
     private final Pattern only;
     private final Duration time;
     private final int passes;
 
-    /** @param passes how often all scripts run at each size; the last time counts */
+    /** Why each failed script has failed. */
+    private final Map<String, String> failures = new LinkedHashMap<>();
+
+    /** @param passes how often all scripts run at the usual size; the first time counts as cold, and the last as warm */
     public InterfacesBenchmark(Path home, Pattern only, Duration time, int passes) {
         this.home = home;
         this.only = only;
@@ -58,91 +54,68 @@ public final class InterfacesBenchmark {
     }
 
     public static Set<String> apis() {
-        return Api.all().keySet();
+        return APIS.keySet();
     }
 
-    /** Returns a table with the worst ratio first. */
+    /** The scripts that have failed so far, each with its error. They are in no table. */
+    public Map<String, String> failures() {
+        return Collections.unmodifiableMap(failures);
+    }
+
+    /** Returns a table with the worst result first. */
     public String measure(String name) {
-        Api api = Objects.requireNonNull(Api.all().get(name));
-        List<Script> scripts = Script.of(name).stream()
+        Subject subject = Objects.requireNonNull(APIS.get(name));
+        Map<Boolean, List<Script>> scripts = Script.of(subject.scripts).stream()
+                .collect(Collectors.partitioningBy(script -> script.name().equals(Script.SET_UP)));
+        Map<Script, List<List<Driver.Result>>> results = new LinkedHashMap<>();
+        Objects.requireNonNull(scripts.get(false)).stream()
                 .filter(script -> only.matcher(script.name()).find())
-                .toList();
-        List<List<Pair>> results = new ArrayList<>();
-        try (LocalCluster cluster = LocalCluster.start(home, NODES, "");
-                Target peer = api.startPeer(cluster.directory())) {
-            Target store = new Target(cluster.endpoints(), api.prefix(), cluster.pids(), () -> {});
-            DataSet before = new DataSet(0);
-            for (DataSet data : SIZES) {
-                api.seed(store, peer, before, data);
-                before = data;
-                for (int pass = 0; pass < passes; pass++) {
-                    System.err.println("bench: " + name + ", scale " + data.scale() + ", pass " + (pass + 1));
-                    results.add(pass(api, List.of(store, peer), scripts, data));
+                .forEach(script -> results.put(script, new ArrayList<>()));
+        try (Testbed testbed = new Testbed(home)) {
+            Api api = subject.start.apply(testbed);
+            api.seed(new DataSet(0), USUAL);
+            Objects.requireNonNull(scripts.get(true)).forEach(script -> setUp(api, script));
+            for (int pass = 0; pass < passes; pass++) {
+                pass(name, api, USUAL, results);
+            }
+            api.seed(USUAL, LARGE);
+            pass(name, api, LARGE, results);
+            testbed.checkAlive();
+            List<ResultTable.Row> rows = new ArrayList<>();
+            results.forEach((script, all) ->
+                    rows.add(new ResultTable.Row(script.name(), all.getFirst(), all.get(passes - 1), all.getLast())));
+            return new ResultTable(
+                            name, api.targets().stream().map(Target::name).toList(), rows)
+                    .render();
+        }
+    }
+
+    private static void setUp(Api api, Script script) {
+        for (Target target : api.targets()) {
+            try (Driver driver = new Driver(target, 1)) {
+                driver.run(script, USUAL);
+            }
+        }
+    }
+
+    /** Adds one result for each target to each script, or removes the script if it fails. */
+    private void pass(String name, Api api, DataSet data, Map<Script, List<List<Driver.Result>>> results) {
+        System.err.println("bench: " + name + ", scale " + data.scale());
+        int block = 0;
+        for (Script script : List.copyOf(results.keySet())) {
+            Map<Target, Driver.Result> byTarget = new HashMap<>();
+            for (Target target : BlockOrder.of(api.targets(), block++)) {
+                try (Driver driver = new Driver(target, script.clients(api.clients()))) {
+                    byTarget.put(target, driver.time(script, data, time));
+                } catch (CompletionException e) {
+                    failures.put(name + ", " + script.name() + ", " + target.name(), String.valueOf(e.getCause()));
+                    results.remove(script);
                 }
             }
-            cluster.checkAlive();
+            results.computeIfPresent(script, (_, earlier) -> {
+                earlier.add(api.targets().stream().map(byTarget::get).toList());
+                return earlier;
+            });
         }
-        return table(
-                name,
-                IntStream.range(0, scripts.size())
-                        .mapToObj(i -> new Row(
-                                scripts.get(i).name(),
-                                results.getFirst().get(i),
-                                results.get(passes - 1).get(i),
-                                results.getLast().get(i)))
-                        .sorted(Comparator.comparingDouble(Row::worst))
-                        .toList());
-    }
-
-    private List<Pair> pass(Api api, List<Target> targets, List<Script> scripts, DataSet data) {
-        List<Pair> pairs = new ArrayList<>();
-        for (Script script : scripts) {
-            Map<Target, Driver.Result> results = new HashMap<>();
-            for (Target target : BlockOrder.of(targets, pairs.size())) {
-                try (Driver driver = new Driver(target, api.headers())) {
-                    results.put(target, driver.time(script, data, time));
-                }
-            }
-            pairs.add(new Pair(
-                    Objects.requireNonNull(results.get(targets.getFirst())),
-                    Objects.requireNonNull(results.get(targets.getLast()))));
-        }
-        return pairs;
-    }
-
-    private static String table(String name, List<Row> rows) {
-        List<List<String>> cells = new ArrayList<>();
-        cells.add(List.of(
-                name,
-                "cold",
-                "usual",
-                "10 times",
-                "Store / peer per second, usual",
-                "10 times",
-                "Store's CPU µs, usual",
-                "growth"));
-        for (Row row : rows) {
-            cells.add(List.of(
-                    row.name,
-                    ratio(row.cold.speedup()),
-                    ratio(row.usual.speedup()),
-                    ratio(row.large.speedup()),
-                    rates(row.usual),
-                    rates(row.large),
-                    String.format(Locale.ROOT, "%,.0f", row.usual.store.cpuMicros()),
-                    ratio(row.growth())));
-        }
-        Row growing = Collections.max(rows, Comparator.comparingDouble(Row::growth));
-        return "worst ratio: " + rows.getFirst().name + ", "
-                + ratio(rows.getFirst().worst()) + "; worst growth: " + growing.name + ", " + ratio(growing.growth())
-                + "\n\n" + MarkdownTable.of(cells);
-    }
-
-    private static String ratio(double value) {
-        return String.format(Locale.ROOT, value < 0.1 ? "%.3f" : "%.2f", value);
-    }
-
-    private static String rates(Pair pair) {
-        return String.format(Locale.ROOT, "%,.0f / %,.0f", pair.store.perSecond(), pair.peer.perSecond());
     }
 }

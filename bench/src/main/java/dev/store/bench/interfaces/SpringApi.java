@@ -3,6 +3,7 @@ package dev.store.bench.interfaces;
 import dev.store.api.client.StoreClient;
 import dev.store.api.configuration.ConfigFormat;
 import dev.store.api.configuration.Draft;
+import dev.store.bench.cluster.LocalCluster;
 import dev.store.harness.ExternalCommand;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -12,44 +13,41 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 
 /** Spring Cloud Config's API, beside one Config Server on a local git repository. Each application has about 5 KiB of YAML. */
 final class SpringApi implements Api {
-    private Path repository = Path.of("");
+    private final LocalCluster store;
+    private final Path repository;
+    private final List<Target> targets;
 
-    @Override
-    public String prefix() {
-        return "/spring/";
-    }
-
-    @Override
-    public Map<String, String> headers() {
-        return Map.of();
-    }
-
-    @Override
-    public Target startPeer(Path directory) {
-        repository = directory.resolve("repository");
+    SpringApi(Testbed testbed) {
+        store = testbed.startStore();
+        repository = store.directory().resolve("repository");
         git("init", "--initial-branch=main", repository.toString());
         git("-C", repository.toString(), "commit", "--allow-empty", "-m", "start");
-        return Api.startJava(
+        Testbed.JavaServer server = new Testbed.JavaServer(
                 "config-server",
                 "peer.ConfigServer",
-                "/",
                 "application/default",
-                directory,
-                "--spring.cloud.config.server.git.uri=" + repository.toUri(),
-                "--logging.level.org.springframework.cloud=error");
+                List.of(
+                        "--spring.cloud.config.server.git.uri=" + repository.toUri(),
+                        "--logging.level.org.springframework.cloud=error"));
+        targets = List.of(
+                Target.http("Store", store.endpoints(), store.pids(), "/spring/", Map.of()),
+                testbed.start(server, store.directory(), "/", Map.of()));
     }
 
     @Override
-    public void seed(Target store, Target peer, DataSet before, DataSet data) {
-        Map<String, String> files = new TreeMap<>(Map.of("application.yml", yaml(-1, 5)));
+    public List<Target> targets() {
+        return targets;
+    }
+
+    @Override
+    public void seed(DataSet before, DataSet data) {
+        Map<String, String> files = new TreeMap<>(Map.of("application.yml", DataSet.yaml(-1, 5)));
         for (int i = before.services(); i < data.services(); i++) {
-            files.put("service-" + i + ".yml", yaml(i, 15));
-            files.put("service-" + i + "-prod.yml", yaml(-i, 3));
+            files.put("service-" + i + ".yml", DataSet.yaml(i, 15));
+            files.put("service-" + i + "-prod.yml", DataSet.yaml(-i, 3));
         }
         try (StoreClient client = StoreClient.builder()
                 .endpoints(store.endpoints())
@@ -67,13 +65,6 @@ final class SpringApi implements Api {
         }
         git("-C", repository.toString(), "add", ".");
         git("-C", repository.toString(), "commit", "-m", "more");
-    }
-
-    private static String yaml(int seed, int sections) {
-        return IntStream.range(0, sections)
-                .mapToObj(i ->
-                        "section%d:\n  port: %d\n  text: 'v%s'\n".formatted(i, 8_000 + i, DataSet.value(31 * seed + i)))
-                .collect(Collectors.joining());
     }
 
     private void git(String... arguments) {

@@ -1,15 +1,25 @@
 package dev.store.bench.interfaces;
 
 import java.util.List;
+import java.util.Map;
+import java.util.function.IntFunction;
 
 /**
- * A running server, or a cluster, that serves one API.
+ * A running server, or a cluster, as one interface reaches it.
  *
- * @param prefix what precedes the paths of the API
+ * @param connect opens the connections of a number of clients
  */
-record Target(List<String> endpoints, String prefix, List<Long> pids, Runnable stop) implements AutoCloseable {
-    @Override
-    public void close() {
-        stop.run();
+record Target(String name, List<Long> pids, IntFunction<Transport> connect) {
+    /** @param prefix what precedes the paths of the scripts */
+    static Target http(
+            String name, List<String> endpoints, List<Long> pids, String prefix, Map<String, String> headers) {
+        return new Target(name, pids, clients -> new HttpTransport(endpoints, clients, prefix, headers));
+    }
+
+    /** Sends each step once, in any order. */
+    void sendAll(List<Script.Step> steps) {
+        try (Driver driver = new Driver(this, Driver.SEEDING_CLIENTS)) {
+            driver.sendAll(steps);
+        }
     }
 }

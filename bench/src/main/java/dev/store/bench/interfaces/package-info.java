@@ -1,5 +1,1 @@
-/** Times each route of the HTTP adapters beside the server that it replaces. The resources in {@code interfaces/} list the requests. */
-@NullMarked
-package dev.store.bench.interfaces;
 
-import org.jspecify.annotations.NullMarked;
