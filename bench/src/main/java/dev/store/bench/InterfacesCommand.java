@@ -30,20 +30,16 @@ final class InterfacesCommand implements Callable<Integer> {
     @Option(names = "--millis", description = "Length of each measurement interval.")
     private int millis = 400;
 
-    @Option(
-            names = "--passes",
-            description =
-                    "How often all requests run at the usual size. The first time counts as cold, and the last as warm.")
-    private int passes = 2;
+    @Option(names = "--warm-up", description = "Seconds of load on each JVM between the cold and the warm results.")
+    private int warmUp = 15;
 
     @Override
     public Integer call() {
-        if (!InterfacesBenchmark.apis().containsAll(apis) || passes < 1) {
-            throw new IllegalArgumentException(
-                    "expected: APIs among " + InterfacesBenchmark.apis() + ", and at least one pass");
+        if (!InterfacesBenchmark.apis().containsAll(apis)) {
+            throw new IllegalArgumentException("expected: APIs among " + InterfacesBenchmark.apis());
         }
         InterfacesBenchmark benchmark =
-                new InterfacesBenchmark(Checkout.find(), only, Duration.ofMillis(millis), passes);
+                new InterfacesBenchmark(Checkout.find(), only, Duration.ofMillis(millis), Duration.ofSeconds(warmUp));
         apis.forEach(api -> System.out.println(benchmark.measure(api)));
         benchmark.failures().forEach((script, error) -> System.err.println("bench: failed: " + script + ": " + error));
         return benchmark.failures().isEmpty() ? 0 : 1;

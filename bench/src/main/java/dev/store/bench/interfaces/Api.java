@@ -10,6 +10,11 @@ interface Api {
     /** Adds what the data has more than before to all systems. */
     void seed(DataSet before, DataSet data);
 
+    /** The targets that run on a JVM, and so get faster under load. */
+    default List<Target> warmingUp() {
+        return targets();
+    }
+
     /** The number of concurrent clients, unless a script names another. */
     default int clients() {
         return Driver.CLIENTS;

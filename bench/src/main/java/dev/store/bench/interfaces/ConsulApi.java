@@ -11,6 +11,11 @@ import java.util.Map;
 
 /** Consul's HTTP API, or its DNS interface, beside three Consul servers. */
 record ConsulApi(List<Target> targets, List<Target> overHttp) implements Api {
+    /** Each client has a service at the agent that it calls. */
+    private static final Script LOCAL_SERVICE =
+            new Script("", List.of(new Script.Step("PUT", "agent/service/register", """
+            {"Name": "local-$client", "Port": 80, "Check": {"CheckID": "beat-$client", "TTL": "1h", "Status": "passing"}}""")));
+
     /** The clients accept no compression, which would cost Consul more than it saves on loopback. */
     static Api http(Testbed testbed) {
         List<Target> targets = List.of(http("Store", testbed.startStore()), http("Consul", startConsul(testbed)));
@@ -42,6 +47,11 @@ record ConsulApi(List<Target> targets, List<Target> overHttp) implements Api {
     }
 
     @Override
+    public List<Target> warmingUp() {
+        return targets.subList(0, 1);
+    }
+
+    @Override
     public void seed(DataSet before, DataSet data) {
         List<Script.Step> steps = new ArrayList<>();
         data.instancesAfter(before).forEach(each -> steps.add(register(each.service(), each.id(), each.number())));
@@ -49,9 +59,8 @@ record ConsulApi(List<Target> targets, List<Target> overHttp) implements Api {
                 .forEach(i -> steps.add(new Script.Step("PUT", "kv/" + DataSet.key(i), DataSet.value(i))));
         for (Target target : overHttp) {
             target.sendAll(steps);
-            try (Driver driver = new Driver(target, Testbed.NODES)) {
-                driver.sendToEach(new Script.Step("PUT", "agent/service/register", """
-                        {"Name": "local", "Port": 80, "Check": {"CheckID": "beat", "TTL": "1h", "Status": "passing"}}"""));
+            try (Driver driver = new Driver(target, Driver.CLIENTS)) {
+                driver.runOnEach(LOCAL_SERVICE, data);
             }
         }
     }

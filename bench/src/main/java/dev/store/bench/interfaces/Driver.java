@@ -49,16 +49,12 @@ final class Driver implements AutoCloseable {
         });
     }
 
-    /** Sends a step on each connection, and so to every member. */
-    void sendToEach(Script.Step step) {
+    /** Runs a script once on each client, in turn. */
+    void runOnEach(Script script, DataSet data) {
         for (int client = 0; client < clients; client++) {
-            var _ = transport.send(client, step).join();
+            var _ = run(script, client, new Variables(data, new SplittableRandom(0), client))
+                    .join();
         }
-    }
-
-    /** Runs a script once. */
-    void run(Script script, DataSet data) {
-        var _ = run(script, 0, new Variables(data, new SplittableRandom(0), 0)).join();
     }
 
     private CompletableFuture<?> run(Script script, int client, Variables variables) {

@@ -53,6 +53,11 @@ record EtcdApi(List<Target> targets) implements Api {
     }
 
     @Override
+    public List<Target> warmingUp() {
+        return targets.subList(0, 1);
+    }
+
+    @Override
     public void seed(DataSet before, DataSet data) {
         List<Script.Step> steps = data.keysAfter(before)
                 .mapToObj(i -> new Script.Step(

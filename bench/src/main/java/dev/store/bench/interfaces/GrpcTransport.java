@@ -55,9 +55,6 @@ final class GrpcTransport implements Transport {
                                 prototype(method.getResponseMarshaller())));
             }
         }
-        for (int client = 0; client < Driver.CLIENTS; client++) {
-            var _ = connections.of(client).getState(/* requestConnection= */ true);
-        }
     }
 
     private static Message prototype(MethodDescriptor.Marshaller<?> marshaller) {

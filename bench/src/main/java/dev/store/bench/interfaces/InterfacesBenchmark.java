@@ -40,17 +40,17 @@ public final class InterfacesBenchmark {
     private final Path home;
     private final Pattern only;
     private final Duration time;
-    private final int passes;
+    private final Duration warmUp;
 
     /** Why each failed script has failed. */
     private final Map<String, String> failures = new LinkedHashMap<>();
 
-    /** @param passes how often all scripts run at the usual size; the first time counts as cold, and the last as warm */
-    public InterfacesBenchmark(Path home, Pattern only, Duration time, int passes) {
+    /** @param warmUp how long each JVM runs all scripts between their cold and their warm results */
+    public InterfacesBenchmark(Path home, Pattern only, Duration time, Duration warmUp) {
         this.home = home;
         this.only = only;
         this.time = time;
-        this.passes = passes;
+        this.warmUp = warmUp;
     }
 
     public static Set<String> apis() {
@@ -75,15 +75,15 @@ public final class InterfacesBenchmark {
             Api api = subject.start.apply(testbed);
             api.seed(new DataSet(0), USUAL);
             Objects.requireNonNull(scripts.get(true)).forEach(script -> setUp(api, script));
-            for (int pass = 0; pass < passes; pass++) {
-                pass(name, api, USUAL, results);
-            }
+            pass(name, api, USUAL, results);
+            warmUp(api, results.keySet());
+            pass(name, api, USUAL, results);
             api.seed(USUAL, LARGE);
             pass(name, api, LARGE, results);
             testbed.checkAlive();
             List<ResultTable.Row> rows = new ArrayList<>();
             results.forEach((script, all) ->
-                    rows.add(new ResultTable.Row(script.name(), all.getFirst(), all.get(passes - 1), all.getLast())));
+                    rows.add(new ResultTable.Row(script.name(), all.getFirst(), all.get(1), all.getLast())));
             return new ResultTable(
                             name, api.targets().stream().map(Target::name).toList(), rows)
                     .render();
@@ -93,7 +93,19 @@ public final class InterfacesBenchmark {
     private static void setUp(Api api, Script script) {
         for (Target target : api.targets()) {
             try (Driver driver = new Driver(target, 1)) {
-                driver.run(script, USUAL);
+                driver.runOnEach(script, USUAL);
+            }
+        }
+    }
+
+    private void warmUp(Api api, Set<Script> scripts) {
+        for (Target target : api.warmingUp()) {
+            for (Script script : scripts) {
+                try (Driver driver = new Driver(target, script.clients(api.clients()))) {
+                    var _ = driver.time(script, USUAL, warmUp.dividedBy(scripts.size()));
+                } catch (CompletionException e) {
+                    // The next pass reports a script that keeps failing.
+                }
             }
         }
     }

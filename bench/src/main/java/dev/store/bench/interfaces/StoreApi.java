@@ -86,6 +86,12 @@ record StoreApi(List<Target> targets, Target overGrpc, int clients) implements A
                 1);
     }
 
+    /** A command starts a new JVM. */
+    @Override
+    public List<Target> warmingUp() {
+        return clients == 1 ? List.of() : targets;
+    }
+
     @Override
     public void seed(DataSet before, DataSet data) {
         List<Script.Step> steps = new ArrayList<>();

@@ -52,7 +52,7 @@ final class Testbed implements AutoCloseable {
         Target target = Target.http(server.name, List.of("127.0.0.1:" + port), List.of(process.pid()), prefix, headers);
         var _ = process.awaitReady(() -> {
             try (Driver driver = new Driver(target, 1)) {
-                driver.sendToEach(new Script.Step("GET", server.readyPath, ""));
+                driver.sendAll(List.of(new Script.Step("GET", server.readyPath, "")));
                 return true;
             } catch (Exception notYet) {
                 return false;

@@ -93,19 +93,6 @@ public final class HttpClients implements AutoCloseable {
         return response;
     }
 
-    /** Returns an operation that sends a GET request for a path. */
-    public Operation get(String path) {
-        return (client, done) -> {
-            var _ = send(client, "GET", path, "").whenComplete((response, failure) -> {
-                if (failure == null && response.status() == 200) {
-                    done.succeeded();
-                } else {
-                    done.failed(failure == null ? "HTTP " + response.status() : "CONNECTION LOST");
-                }
-            });
-        };
-    }
-
     @Override
     public void close() {
         eventLoops.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly(5, TimeUnit.SECONDS);

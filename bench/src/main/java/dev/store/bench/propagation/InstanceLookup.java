@@ -5,10 +5,8 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ResolveRequest;
 import dev.store.bench.load.Connections;
-import dev.store.bench.load.DnsWorkload;
+import dev.store.bench.load.DnsClient;
 import dev.store.bench.load.HttpClients;
-import dev.store.bench.load.Operation;
-import java.util.concurrent.CompletableFuture;
 
 /** Checks through one protocol whether a service has an instance. */
 @FunctionalInterface
@@ -39,22 +37,7 @@ interface InstanceLookup {
     }
 
     /** Uses a DNS query. */
-    static InstanceLookup ofDns(DnsWorkload service) {
-        Operation operation = service.operation();
-        return name -> {
-            CompletableFuture<Boolean> found = new CompletableFuture<>();
-            operation.start(0, new Operation.Callback() {
-                @Override
-                public void succeeded() {
-                    found.complete(true);
-                }
-
-                @Override
-                public void failed(String code) {
-                    found.complete(false);
-                }
-            });
-            return found.join();
-        };
+    static InstanceLookup ofDns(DnsClient node) {
+        return service -> node.query(service + ".service.store", DnsClient.A) > 0;
     }
 }

@@ -2,7 +2,7 @@ package dev.store.bench.propagation;
 
 import dev.store.api.text.HostPort;
 import dev.store.bench.load.Connections;
-import dev.store.bench.load.DnsWorkload;
+import dev.store.bench.load.DnsClient;
 import dev.store.bench.load.HttpClients;
 import java.net.InetSocketAddress;
 import java.util.LinkedHashMap;
@@ -14,7 +14,6 @@ import java.util.Map;
  */
 public final class PropagationBenchmark implements AutoCloseable {
     private static final int DNS_PORT_OFFSET = 3;
-    private static final int TYPE_A = 1;
 
     private final String readEndpoint;
     private final Connections grpcWriter;
@@ -45,14 +44,13 @@ public final class PropagationBenchmark implements AutoCloseable {
         HostPort node = HostPort.parse(readEndpoint, null);
         InetSocketAddress dns = new InetSocketAddress(node.host(), node.port() + DNS_PORT_OFFSET);
         Map<String, PropagationDelay> delays = new LinkedHashMap<>();
-        try (DnsWorkload name = new DnsWorkload(dns, service + ".service.store", TYPE_A, "DNS")) {
-            name.prepare();
+        try (DnsClient dnsReader = new DnsClient(dns)) {
             Map<String, InstanceLookup> finders = new LinkedHashMap<>();
             finders.put("store.v1", InstanceLookup.ofStore(grpcReader));
             finders.put("Consul", InstanceLookup.ofHttp(httpReader, "/v1/health/service/", "?passing&stale"));
             finders.put("Eureka", InstanceLookup.ofHttp(httpReader, "/eureka/apps/", ""));
             finders.put("http_sd", InstanceLookup.ofHttp(httpReader, "/sd/prometheus?passing=true&service=", ""));
-            finders.put("DNS", InstanceLookup.ofDns(name));
+            finders.put("DNS", InstanceLookup.ofDns(dnsReader));
             finders.forEach(
                     (protocol, finder) -> delays.put(protocol, PropagationDelay.of(service, registrar, finder, times)));
         }

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A transaction that only gets a few keys. Like a get, it is usually served from the cache, without a snapshot or another thread. */
 record MultiGet(List<ByteString> keys) {
-    private static final int MAX_KEYS = 4;
+    /** The largest values of this many keys stay below the limit of a result. */
+    private static final int MAX_KEYS = 3;
 
     /** Returns null for any other transaction. */
     static @Nullable MultiGet of(Txn txn) {

@@ -18,8 +18,8 @@ class MultiGetTest extends OneNode {
         write("1", "a", "c");
 
         // A limit takes the transaction off the short path.
-        TxnRequest general = gets(1, "a", "b", "c", "a");
-        TxnRequest brief = gets(0, "a", "b", "c", "a");
+        TxnRequest general = gets(1, "c", "b", "a");
+        TxnRequest brief = gets(0, "c", "b", "a");
 
         assertThat(MultiGet.of(general.getTxn())).isNull();
         assertThat(MultiGet.of(brief.getTxn())).isNotNull();

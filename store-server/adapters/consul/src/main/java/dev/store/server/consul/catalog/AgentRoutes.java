@@ -169,22 +169,21 @@ public final class AgentRoutes {
     private CompletableFuture<ConsulResponse> healthOfName(ConsulRequest request) {
         String name = request.name("service name");
         return ServiceReads.exactly(request, name)
-                .thenApplyAsync(
-                        found -> {
-                            List<InstanceState> all = LazyLists.filter(
-                                    found.instances(),
-                                    state -> !StoredFields.source(state.getInstance())
-                                            .equals(StoredFields.CATALOG));
-                            List<InstanceState> ownInstances = LazyLists.filter(
-                                    all, state -> InstanceIdLookup.isOwn(state, request.callerAddress()));
-                            List<InstanceState> shown = ownInstances.isEmpty() ? all : ownInstances;
-                            String status = shown.isEmpty()
-                                    ? "ServiceName " + request.pathSuffix() + " Not Found"
-                                    : worst(shown.stream().map(AgentRoutes::status));
-                            return withStatus(
-                                    request, ConsulJson.lazyArray(shown, state -> health(request, state)), status);
-                        },
-                        request.context().blockingTaskExecutor());
+                .thenCompose(found -> CompletableFuture.supplyAsync(
+                        () -> healthOf(request, found.instances()),
+                        ServiceReads.executorFor(request, found.instances().size())));
+    }
+
+    private ConsulResponse healthOf(ConsulRequest request, List<InstanceState> instances) {
+        List<InstanceState> all = LazyLists.filter(
+                instances, state -> !StoredFields.source(state.getInstance()).equals(StoredFields.CATALOG));
+        List<InstanceState> own =
+                LazyLists.filter(all, state -> InstanceIdLookup.isOwn(state, request.callerAddress()));
+        List<InstanceState> shown = own.isEmpty() ? all : own;
+        String status = shown.isEmpty()
+                ? "ServiceName " + request.pathSuffix() + " Not Found"
+                : worst(shown.stream().map(AgentRoutes::status));
+        return withStatus(request, ConsulJson.lazyArray(shown, state -> health(request, state)), status);
     }
 
     private ObjectNode health(ConsulRequest request, InstanceState state) {

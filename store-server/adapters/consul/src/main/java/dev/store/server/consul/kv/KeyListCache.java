@@ -50,12 +50,18 @@ final class KeyListCache {
         if (last == null || body == null) {
             return read(request, read, key, render, cacheable);
         }
-        return revision(request, read, key)
-                .thenCompose(revision -> request.backend()
-                        .isUnchanged(request, key.prefix, last.summary.revision(), revision)
-                        .thenCompose(unchanged -> unchanged
-                                ? CompletableFuture.completedFuture(reuse(request, key, last, body, revision))
-                                : read(request, LocalLockState.LOCAL, key, render, true)));
+        return revision(request, read, key).thenCompose(revision -> isCurrent(request, key, last, revision)
+                .thenCompose(current -> current
+                        ? CompletableFuture.completedFuture(reuse(request, key, last, body, revision))
+                        : read(request, LocalLockState.LOCAL, key, render, true)));
+    }
+
+    private static CompletableFuture<Boolean> isCurrent(ConsulRequest request, Key key, Known last, long revision) {
+        long checkedAt = last.summary.revision();
+        // Reading the list again costs less than reading more revisions than it has keys.
+        return revision - checkedAt > last.summary.count()
+                ? CompletableFuture.completedFuture(false)
+                : request.backend().isUnchanged(request, key.prefix, checkedAt, revision);
     }
 
     /** This read is authorized like that of the whole list. */

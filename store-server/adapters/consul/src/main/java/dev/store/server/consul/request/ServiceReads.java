@@ -277,9 +277,13 @@ public final class ServiceReads {
     public static CompletableFuture<List<InstanceState>> ofAgent(ConsulRequest request, ConsulPermissions permissions) {
         ConsulBackend backend = request.backend();
         String namespace = permissions.namespace();
-        Executor worker = request.context().blockingTaskExecutor();
+
         return backend.awaitFresh(request, request.readOptions())
-                .thenCompose(_ -> backend.byAgent().find(namespace, request.callerAddress(), worker))
+                .thenCompose(_ -> backend.byAgent()
+                        .find(
+                                namespace,
+                                request.callerAddress(),
+                                request.context().blockingTaskExecutor()))
                 .thenCompose(names -> LargeHttpResponses.gather(request.context(), () -> {
                     List<String> readable = names.stream()
                             .filter(name -> permissions.allows(AccessAction.ACCESS_ACTION_READ, name))
@@ -290,9 +294,13 @@ public final class ServiceReads {
                             .mapToLong(service -> service.instances().size())
                             .sum();
                     return CompletableFuture.supplyAsync(
-                            () -> ownInstances(request, namespace, readable),
-                            instances <= INLINE_INSTANCES ? Runnable::run : worker);
+                            () -> ownInstances(request, namespace, readable), executorFor(request, instances));
                 }));
+    }
+
+    /** The executor that filters this many instances: the calling thread, unless they are many. */
+    public static Executor executorFor(ConsulRequest request, long instances) {
+        return instances <= INLINE_INSTANCES ? Runnable::run : request.context().blockingTaskExecutor();
     }
 
     private static List<InstanceState> ownInstances(ConsulRequest request, String namespace, List<String> services) {

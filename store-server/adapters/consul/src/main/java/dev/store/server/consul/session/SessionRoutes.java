@@ -108,11 +108,12 @@ public final class SessionRoutes {
         if (session.checks().isWatched()) {
             keys.getTxnBuilder().addThen(KeyWrites.put(id.watchedKey(), session.value(), id.lease()));
         }
-        return grant(request, id.lease(), ttl)
-                .thenCompose(done -> grant(
-                        request,
-                        id.delayLease(),
-                        ttl + session.effectiveLockDelay().toMillis()))
+        return CompletableFuture.allOf(
+                        grant(request, id.lease(), ttl),
+                        grant(
+                                request,
+                                id.delayLease(),
+                                ttl + session.effectiveLockDelay().toMillis()))
                 .thenCompose(done -> request.call(KVGrpc.getTxnMethod(), keys.build()))
                 .thenApply(done -> ConsulResponse.json(ConsulJson.object().put("ID", id.text())))
                 .exceptionallyCompose(failure -> abandon(request, id, failure));
