@@ -50,10 +50,11 @@ final class KeyListCache {
         if (last == null || body == null) {
             return read(request, read, key, render, cacheable);
         }
-        return revision(request, read, key).thenCompose(revision -> isCurrent(request, key, last, revision)
-                .thenCompose(current -> current
-                        ? CompletableFuture.completedFuture(reuse(request, key, last, body, revision))
-                        : read(request, LocalLockState.LOCAL, key, render, true)));
+        return revision(request, read, key)
+                .thenCompose(revision -> isCurrent(request, key, last, revision)
+                        .thenCompose(current -> current
+                                ? CompletableFuture.completedFuture(reuse(request, key, last, body, revision))
+                                : read(request, LocalLockState.LOCAL, key, render, true)));
     }
 
     private static CompletableFuture<Boolean> isCurrent(ConsulRequest request, Key key, Known last, long revision) {
