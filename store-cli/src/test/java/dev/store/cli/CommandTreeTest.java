@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -267,7 +268,7 @@ class CommandTreeTest {
                 assertThat(built.getSubcommands().values())
                         .extracting(CommandLine::getCommandName)
                         .containsOnly(word);
-                built = built.getSubcommands().get(word);
+                built = Objects.requireNonNull(built.getSubcommands().get(word));
             }
             assertThat(built.getSubcommands().keySet())
                     .isEqualTo(command.getSubcommands().keySet());

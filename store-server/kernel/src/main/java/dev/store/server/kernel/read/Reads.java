@@ -12,6 +12,7 @@ import dev.store.raft.storage.NotInMemoryException;
 import io.grpc.Context;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -56,7 +57,7 @@ public final class Reads {
             found.add(replica.newest(key));
         }
         if (found.getFirst().revision() == found.getLast().revision()) {
-            return found;
+            return Collections.unmodifiableList(found);
         }
         try (KeyspaceView view = replica.view()) {
             return scopedKeys.stream()

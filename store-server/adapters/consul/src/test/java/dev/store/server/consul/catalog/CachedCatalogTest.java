@@ -2,7 +2,6 @@ package dev.store.server.consul.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Iterables;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.UpdateCheckRequest;
@@ -95,22 +94,29 @@ class CachedCatalogTest extends OneNode {
         List<String> untouched = List.of("catalog/services", "catalog/nodes", "health/node/host-0");
         Map<String, Long> indexes = new HashMap<>();
         Map<String, CompletableFuture<Response>> waiters = new HashMap<>();
-        for (String list : Iterables.concat(untouched, List.of("health/node/host-1", "health/state/critical"))) {
+        for (String list : untouched) {
             indexes.put(list, consul.get(list + scope).index());
-            waiters.put(list, consul.getAsync(list + scope + "&wait=5m&index=" + indexes.get(list)));
+            waiters.put(list, nextChange(list));
         }
+        CompletableFuture<Response> ofHost = nextChange("health/node/host-1");
+        CompletableFuture<Response> critical = nextChange("health/state/critical");
 
         setStatus("host-1", "critical");
 
-        assertThat(waiters.get("health/node/host-1").join().body()).contains("critical");
-        assertThat(waiters.get("health/state/critical").join().body()).contains("host-1");
+        assertThat(ofHost.join().body()).contains("critical");
+        assertThat(critical.join().body()).contains("host-1");
         for (String list : untouched) {
             assertThat(consul.get(list + scope).index()).as(list).isEqualTo(indexes.get(list));
             assertThat(waiters.get(list)).as(list).isNotDone();
         }
         consul.put("catalog/deregister" + scope, "{\"Node\": \"host-0\"}");
-        untouched.forEach(
-                list -> assertThat(waiters.get(list).join().index()).as(list).isGreaterThan(indexes.get(list)));
+        waiters.forEach(
+                (list, waiter) -> assertThat(waiter.join().index()).as(list).isGreaterThan(indexes.get(list)));
+    }
+
+    private CompletableFuture<Response> nextChange(String list) {
+        return consul.getAsync(
+                list + scope + "&wait=5m&index=" + consul.get(list + scope).index());
     }
 
     private void register(String host, String status) {
