@@ -15,7 +15,6 @@ import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigListRequest;
 import dev.store.api.v1.ConfigType;
-import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.server.configuration.content.spring.SpringNames;
@@ -24,6 +23,7 @@ import dev.store.server.configuration.model.ConfigPermissions;
 import dev.store.server.configuration.model.ConfigView;
 import dev.store.server.configuration.model.EntryState;
 import dev.store.server.configuration.model.EntryVersion;
+import dev.store.server.configuration.model.LocalRead;
 import dev.store.server.configuration.model.names.ConfigRequests;
 import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.kernel.auth.Authorizer;
@@ -46,10 +46,6 @@ record EntryReader(Dependencies shared, ServiceRequestContext request, Caller ca
             Pattern.compile("(?!\\.)[A-Za-z0-9._@-]{1," + Limits.CONFIG_NAME_CHARACTERS + "}");
 
     private static final String GET = ConfigGrpc.getGetMethod().getFullMethodName();
-
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     /** What all requests of a port share. */
     record Dependencies(
@@ -103,7 +99,7 @@ record EntryReader(Dependencies shared, ServiceRequestContext request, Caller ca
         }
         ConfigListRequest list = ConfigListRequest.newBuilder()
                 .setNamespace(caller.namespace())
-                .setRead(LOCAL)
+                .setRead(LocalRead.NOW)
                 .setGroup(group)
                 .setLimit(1)
                 .build();
@@ -162,7 +158,7 @@ record EntryReader(Dependencies shared, ServiceRequestContext request, Caller ca
                 .setNamespace(caller.namespace())
                 .setKey(metadata.getKey())
                 .setSeenBy(instance)
-                .setRead(LOCAL)
+                .setRead(LocalRead.NOW)
                 .setResolve(true)
                 .setWithJson(metadata.getType() == ConfigType.CONFIG_TYPE_TOML
                         || ConfigTypes.isTextType(metadata.getTextType()))
