@@ -108,12 +108,11 @@ public final class SessionRoutes {
         if (session.checks().isWatched()) {
             keys.getTxnBuilder().addThen(KeyWrites.put(id.watchedKey(), session.value(), id.lease()));
         }
-        return CompletableFuture.allOf(
-                        grant(request, id.lease(), ttl),
-                        grant(
-                                request,
-                                id.delayLease(),
-                                ttl + session.effectiveLockDelay().toMillis()))
+        return grant(request, id.lease(), ttl)
+                .thenCompose(done -> grant(
+                        request,
+                        id.delayLease(),
+                        ttl + session.effectiveLockDelay().toMillis()))
                 .thenCompose(done -> request.call(KVGrpc.getTxnMethod(), keys.build()))
                 .thenApply(done -> ConsulResponse.json(ConsulJson.object().put("ID", id.text())))
                 .exceptionallyCompose(failure -> abandon(request, id, failure));
