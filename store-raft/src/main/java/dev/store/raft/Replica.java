@@ -145,7 +145,7 @@ public interface Replica extends AutoCloseable {
     /** Renews leases of a namespace. */
     CompletableFuture<KeepAliveReply> keepAlive(String namespace, List<Long> leaseIds);
 
-    /** Like {@link #keepAlive}, but on a busy member it may wait for up to 100 ms, to share a call with other keepalives. */
+    /** Like {@link #keepAlive}, but on a busy member it may wait for up to 250 ms, to share a call with other keepalives. */
     default CompletableFuture<KeepAliveReply> keepAliveSoon(String namespace, List<Long> leaseIds) {
         return keepAlive(namespace, leaseIds);
     }

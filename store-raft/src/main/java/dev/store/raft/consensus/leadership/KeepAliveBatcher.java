@@ -29,7 +29,7 @@ import java.util.function.BiFunction;
  */
 public final class KeepAliveBatcher {
     /** The shortest time from one round to the next, unless a keepalive is urgent. */
-    public static final Duration LINGER = Duration.ofMillis(100);
+    public static final Duration LINGER = Duration.ofMillis(250);
 
     /** Two rounds, so that keepalives that need no log entry seldom wait behind a round that does. */
     static final int ROUNDS_IN_FLIGHT = 2;
