@@ -1,5 +1,6 @@
 package dev.store.bench.fleet;
 
+import dev.store.bench.cluster.BareCluster;
 import dev.store.bench.cluster.Cluster;
 import dev.store.bench.cluster.EtcdCluster;
 import dev.store.bench.cluster.LocalCluster;
@@ -63,9 +64,7 @@ public final class FleetBenchmark {
 
     private Map<Row, Double> run(FleetSystem system, int size, String name) throws IOException {
         Consumer<String> log = line -> progress.println("bench: " + name + ": " + line);
-        try (Cluster cluster = system == FleetSystem.ETCD
-                ? startEtcd()
-                : LocalCluster.start(layout, options.voters, options.learners, options.secure)) {
+        try (Cluster cluster = start(system)) {
             if (options.logs != null) {
                 cluster.keepLogsIn(Files.createDirectories(options.logs.resolve(name)));
             }
@@ -75,6 +74,15 @@ public final class FleetBenchmark {
                 return run.run(size);
             }
         }
+    }
+
+    private Cluster start(FleetSystem system) {
+        return switch (system) {
+            case ETCD -> startEtcd();
+            case BARE -> BareCluster.start();
+            case STORE, STORE_ETCD, STORE_CONSUL, STORE_EUREKA ->
+                LocalCluster.start(layout, options.voters, options.learners, options.secure);
+        };
     }
 
     private EtcdCluster startEtcd() {

@@ -38,7 +38,8 @@ public final class FleetOptions {
             split = ",",
             defaultValue = "store,etcd",
             paramLabel = "NAME",
-            description = "store, etcd, or Store through an adapter: store-etcd, store-consul, store-eureka.")
+            description =
+                    "store, etcd, bare (the floor of grpc-java), or Store through an adapter: store-etcd, store-consul, store-eureka.")
     List<FleetSystem> systems = List.of();
 
     @Option(
@@ -140,6 +141,13 @@ public final class FleetOptions {
         require(
                 layout == null || Files.isExecutable(layout.resolve("bin/store")),
                 "--layout: " + layout + " (expected: a directory with bin/store)");
+        require(
+                !systems.contains(FleetSystem.BARE)
+                        || (!secure
+                                && surplus == 0
+                                && List.of(Phase.START, Phase.STEADY, Phase.CONFIGURATION)
+                                        .containsAll(phases)),
+                "--systems bare (expected: --phases start,steady,configuration, without --secure and --surplus)");
         if (systems.contains(FleetSystem.ETCD)) {
             require(
                     EtcdCluster.find().isPresent(),

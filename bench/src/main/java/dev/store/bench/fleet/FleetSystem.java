@@ -8,12 +8,14 @@ enum FleetSystem {
     STORE_ETCD,
     STORE_CONSUL,
     STORE_EUREKA,
+    /** The floor of a server on grpc-java. */
+    BARE,
     ETCD;
 
     Application application(Client client, Profile profile, FleetOptions options) {
         Registrar registrar = switch (this) {
             case STORE -> new StoreRegistrar(client, profile);
-            case ETCD, STORE_ETCD -> new EtcdRegistrar(client, profile);
+            case ETCD, STORE_ETCD, BARE -> new EtcdRegistrar(client, profile);
             case STORE_CONSUL -> HttpRegistrar.consul(client, profile);
             case STORE_EUREKA -> HttpRegistrar.eureka(client, profile);
         };
@@ -34,7 +36,7 @@ enum FleetSystem {
     }
 
     private boolean usesEtcdApi() {
-        return this == ETCD || this == STORE_ETCD;
+        return this == ETCD || this == STORE_ETCD || this == BARE;
     }
 
     boolean usesHttp() {
