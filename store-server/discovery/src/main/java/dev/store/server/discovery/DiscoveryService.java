@@ -16,7 +16,6 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceRef;
 import dev.store.api.v1.ListServicesRequest;
 import dev.store.api.v1.ListServicesResponse;
-import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.RegisterResponse;
@@ -53,6 +52,7 @@ import dev.store.server.kernel.auth.MethodPermission;
 import dev.store.server.kernel.auth.ReadFilter;
 import dev.store.server.kernel.grpc.ResponseHeaders;
 import dev.store.server.kernel.grpc.ServiceMethods;
+import dev.store.server.kernel.read.Reads;
 import dev.store.server.kernel.stream.SlowConsumerDetector;
 import dev.store.server.kernel.subscription.SingleSubscriptionStream;
 import io.grpc.ServerServiceDefinition;
@@ -69,10 +69,6 @@ final class DiscoveryService {
     private static final int MAX_HEARTBEATS_IN_FLIGHT = 16;
 
     private static final int REPLACES_MAX = 64;
-
-    private static final ReadOptions FROM_MEMORY = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     private static final MethodPermission<HeartbeatRequest> BEATS = MethodPermission.writeEach(
             AccessKind.ACCESS_KIND_SERVICES,
@@ -266,7 +262,7 @@ final class DiscoveryService {
             InstanceKey key = InstanceRequests.ref("refs[" + i + "]", request.getRefs(i));
             beats.add(new Heartbeats.Beat(key, request.getRefs(i).getRegistration()));
         }
-        return registry.records().fresh(FROM_MEMORY).thenCompose(revision -> heartbeats.beat(caller, beats, periodic));
+        return registry.records().fresh(Reads.LOCAL).thenCompose(revision -> heartbeats.beat(caller, beats, periodic));
     }
 
     private CompletableFuture<UpdateCheckResponse> updateCheck(Caller caller, UpdateCheckRequest request) {
@@ -286,7 +282,7 @@ final class DiscoveryService {
                     response.setHeader(headers.at(written.get().getRevision())).build());
         }
         return registry.records()
-                .fresh(FROM_MEMORY)
+                .fresh(Reads.LOCAL)
                 .thenApply(revision -> response.setHeader(headers.at(revision)).build());
     }
 
@@ -313,7 +309,7 @@ final class DiscoveryService {
         InstanceRequests.text("prefix", request.getPrefix(), Limits.DISCOVERY_NAME_CHARACTERS);
         InstanceRequests.text("after", request.getAfter(), Limits.DISCOVERY_NAME_CHARACTERS);
         InstanceRequests.between("limit", request.getLimit(), 0, Limits.PAGE_ENTRIES);
-        ReadOptions read = request.hasRead() ? request.getRead() : FROM_MEMORY;
+        ReadOptions read = request.hasRead() ? request.getRead() : Reads.LOCAL;
         return fresh(read).thenApply(revision -> list(caller, request, revision));
     }
 
@@ -357,7 +353,7 @@ final class DiscoveryService {
         check(request);
         CompletableFuture<Long> fresh = request.hasRead()
                 ? fresh(request.getRead())
-                : registry.records().fresh(FROM_MEMORY);
+                : registry.records().fresh(Reads.LOCAL);
         return fresh.thenApply(revision -> resolve(caller, request, revision));
     }
 

@@ -6,8 +6,6 @@ import dev.store.api.v1.EventFilter;
 import dev.store.api.v1.EventsGrpc;
 import dev.store.api.v1.ListEventsRequest;
 import dev.store.api.v1.ListEventsResponse;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.WatchEventsRequest;
 import dev.store.api.v1.WatchEventsResponse;
 import dev.store.raft.Caller;
@@ -17,6 +15,7 @@ import dev.store.server.kernel.auth.MethodPermission;
 import dev.store.server.kernel.grpc.ServiceMethods;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.read.BulkReads;
+import dev.store.server.kernel.read.Reads;
 import io.grpc.BindableService;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
@@ -32,10 +31,6 @@ final class EventsService implements BindableService {
 
     /** Each stream filters every event of its namespace, so a member allows far fewer of them than watches of keys. */
     private static final int MAX_STREAMS = 1_000;
-
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     private final ServerContext context;
     private final BulkReads reads;
@@ -69,7 +64,7 @@ final class EventsService implements BindableService {
         EventSelection selection =
                 select(caller, EventsGrpc.getListMethod(), request.getNamespace(), request.getFilter());
         int limit = request.getLimit() == 0 ? DEFAULT_PAGE : request.getLimit();
-        return reads.read(LOCAL, view -> {
+        return reads.read(Reads.LOCAL, view -> {
             long newest = request.getBeforeRevision() == 0
                     ? view.revision()
                     : Math.min(view.revision(), request.getBeforeRevision() - 1);

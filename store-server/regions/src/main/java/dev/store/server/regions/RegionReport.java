@@ -6,8 +6,6 @@ import dev.store.api.v1.CopyStatus;
 import dev.store.api.v1.CopyingRegion;
 import dev.store.api.v1.FailoverStatus;
 import dev.store.api.v1.HomeProblem;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.RegionImport;
 import dev.store.api.v1.RegionStatusRequest;
 import dev.store.api.v1.RegionStatusResponse;
@@ -26,6 +24,7 @@ import dev.store.server.discovery.view.ServiceViewDirectory;
 import dev.store.server.kernel.grpc.UnaryResponses;
 import dev.store.server.kernel.metrics.MetricsCollector;
 import dev.store.server.kernel.peer.ClusterSurvey;
+import dev.store.server.kernel.read.Reads;
 import dev.store.server.peer.v1.NoteCopiesResponse;
 import dev.store.server.peer.v1.RegionPeerGrpc;
 import io.grpc.stub.StreamObserver;
@@ -98,12 +97,9 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
     }
 
     private CompletableFuture<RegionStatusResponse> here() {
-        ReadOptions local = ReadOptions.newBuilder()
-                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-                .build();
         return context.server()
                 .records()
-                .fresh(local)
+                .fresh(Reads.LOCAL)
                 .thenCompose(revision -> context.server().reads().pool().submit(() -> {
                     RegionStatusResponse.Builder status = RegionStatusResponse.newBuilder()
                             .setHeader(context.server().headers().at(revision))

@@ -1,7 +1,5 @@
 package dev.store.server.etcd;
 
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
 import dev.store.raft.ReplicaInfo;
@@ -47,9 +45,6 @@ import org.slf4j.LoggerFactory;
 /** etcd's Maintenance service. */
 final class EtcdMaintenance implements BindableService {
     private static final Logger LOG = LoggerFactory.getLogger(EtcdMaintenance.class);
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     private static final long NEVER_COMPACTED = -1;
 
@@ -166,7 +161,7 @@ final class EtcdMaintenance implements BindableService {
 
     private CompletableFuture<HashResponse> hash(Caller caller, HashRequest request) {
         return reads.large(
-                LOCAL,
+                Reads.LOCAL,
                 view -> HashResponse.newBuilder()
                         .setHeader(headers.at(view.revision()))
                         .setHash(hash(view, 0))
@@ -175,7 +170,7 @@ final class EtcdMaintenance implements BindableService {
 
     private CompletableFuture<HashKVResponse> hashKV(Caller caller, HashKVRequest request) {
         return reads.large(
-                LOCAL,
+                Reads.LOCAL,
                 view -> HashKVResponse.newBuilder()
                         .setHeader(headers.at(view.revision()))
                         .setHash(hash(view, Math.max(0, request.getRevision())))

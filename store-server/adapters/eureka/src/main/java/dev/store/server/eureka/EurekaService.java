@@ -15,8 +15,6 @@ import com.linecorp.armeria.common.util.TimeoutMode;
 import com.linecorp.armeria.server.RoutingContext;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.AccessKind;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
@@ -33,6 +31,7 @@ import dev.store.server.kernel.http.ListBody;
 import dev.store.server.kernel.http.NonStreamingService;
 import dev.store.server.kernel.http.ResponseCache;
 import dev.store.server.kernel.http.Utf8Targets;
+import dev.store.server.kernel.read.Reads;
 import dev.store.server.kernel.records.Records;
 import java.util.Iterator;
 import java.util.List;
@@ -64,10 +63,6 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
 
     /** The memory that a list holds for each of its applications. */
     private static final int APPLICATION_BYTES = 200;
-
-    private static final ReadOptions FROM_MEMORY = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     private final AdapterCalls store;
     private final Authorizer authorizer;
@@ -150,7 +145,7 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
 
     /** A client replaces its copy of the registry with the response, so a member must not answer before it has loaded the services. */
     private CompletableFuture<Long> whenLoaded(ServiceRequestContext context) {
-        CompletableFuture<Long> loaded = records.freshForClient(FROM_MEMORY);
+        CompletableFuture<Long> loaded = records.freshForClient(Reads.LOCAL);
         return loaded.isDone() ? loaded : loaded.thenApplyAsync(revision -> revision, context.eventLoop());
     }
 
@@ -255,7 +250,7 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
                         route,
                         json,
                         services.stream().map(ResolvedService::name).toList()),
-                services.stream().mapToLong(ResolvedService::revision).max().orElse(0),
+                ResolvedService.version(services.stream()),
                 list);
     }
 

@@ -5,8 +5,6 @@ import dev.store.api.Limits;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.GetZnodeRequest;
 import dev.store.api.v1.GetZnodeResponse;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ZnodesGrpc;
 import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
@@ -20,6 +18,7 @@ import dev.store.server.kernel.auth.MethodPermission;
 import dev.store.server.kernel.grpc.ServiceMethods;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.read.BulkReads;
+import dev.store.server.kernel.read.Reads;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.Arrays;
@@ -40,10 +39,6 @@ final class ZnodesService implements BindableService {
 
     /** This many of the longest paths and the largest data still fit into one gRPC message. */
     private static final int MAX_PAGE = 500;
-
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     private final ServerContext context;
     private final ZnodeTree tree;
@@ -91,7 +86,7 @@ final class ZnodesService implements BindableService {
         }
         return context.records()
                 .fresh(request.getRead())
-                .thenCompose(revision -> reads.read(LOCAL, view -> respond(caller, request, revision)));
+                .thenCompose(revision -> reads.read(Reads.LOCAL, view -> respond(caller, request, revision)));
     }
 
     /** Runs on the read pool, because a node can have hundreds of thousands of children. */

@@ -2,8 +2,6 @@ package dev.store.server.configuration.release;
 
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ReferenceReport;
 import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
@@ -15,6 +13,7 @@ import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.ConfigPermissions;
 import dev.store.server.configuration.model.Reference;
 import dev.store.server.configuration.model.names.EntryName;
+import dev.store.server.kernel.read.Reads;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -47,14 +46,11 @@ public final class ReferenceAudit {
 
     /** Checks the entries of all namespaces that the caller may read, as this member has them. The future never fails. */
     public static CompletableFuture<ReferenceReport> report(ConfigContext context, Caller caller) {
-        ReadOptions local = ReadOptions.newBuilder()
-                .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-                .build();
         ReferenceReport unchecked =
                 ReferenceReport.newBuilder().setIncomplete(true).build();
         return context.records()
                 .reads()
-                .compute(caller, local, view -> new ReferenceAudit(context, caller, view).report())
+                .compute(caller, Reads.LOCAL, view -> new ReferenceAudit(context, caller, view).report())
                 .exceptionally(failure -> unchecked)
                 .completeOnTimeout(unchecked, TIMEOUT.plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS);
     }

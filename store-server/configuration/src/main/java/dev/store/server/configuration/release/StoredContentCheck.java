@@ -5,7 +5,6 @@ import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessMode;
 import dev.store.api.v1.ConfigEntry;
-import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.access.AccessTable;
@@ -16,6 +15,7 @@ import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.ConfigPermissions;
 import dev.store.server.configuration.model.EntryState;
 import dev.store.server.configuration.model.names.EntryName;
+import dev.store.server.kernel.read.Reads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -42,10 +42,6 @@ public final class StoredContentCheck {
 
     /** A member must report its status also while it cannot read. It then reports the previous list. */
     private static final long TIMEOUT_MILLIS = 1_000;
-
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     private record Version(EntryName name, long number) {}
 
@@ -182,7 +178,7 @@ public final class StoredContentCheck {
     }
 
     private CompletableFuture<List<Refusal>> checkAll(Inputs inputs) {
-        return context.records().reads().compute(Caller.job("policies"), LOCAL, view -> {
+        return context.records().reads().compute(Caller.job("policies"), Reads.LOCAL, view -> {
             ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
             return inputs.versions.stream()
                     .flatMap(version -> stored

@@ -7,6 +7,7 @@ import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.server.kernel.collections.LazyLists;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * An immutable snapshot of a service at one revision, for protocol adapters. The protection threshold (Envoy's panic
@@ -115,5 +116,13 @@ public record ResolvedService(
         return serving.stream()
                 .filter(one -> one.getStatus() != HealthStatus.HEALTH_STATUS_CRITICAL)
                 .count();
+    }
+
+    /**
+     * A number that rises with each change of any of a fixed set of services. Their highest revision would not: the services that one
+     * revision changes become visible one after the other.
+     */
+    public static long version(Stream<ResolvedService> services) {
+        return services.mapToLong(ResolvedService::revision).sum();
     }
 }

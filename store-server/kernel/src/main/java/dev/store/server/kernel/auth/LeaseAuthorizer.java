@@ -4,7 +4,6 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.AccessMode;
-import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
@@ -39,10 +38,6 @@ import java.util.stream.Stream;
 public final class LeaseAuthorizer {
     /** Up to this many keys are read on the calling thread, if they are in memory. */
     private static final int FEW_KEYS = 64;
-
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     private final Replica replica;
     private final Reads reads;
@@ -155,7 +150,7 @@ public final class LeaseAuthorizer {
                 options -> few ? reads.brief(options, decide) : reads.large(options, decide);
         ReadOptions fresh = ReadOptions.getDefaultInstance();
         CompletableFuture<Map<Long, StoreException>> decided = allKnown
-                ? read.apply(LOCAL)
+                ? read.apply(Reads.LOCAL)
                         .thenCompose(denied ->
                                 denied.isEmpty() ? CompletableFuture.completedFuture(denied) : read.apply(fresh))
                 : read.apply(fresh);

@@ -4,8 +4,6 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ImportLimit;
 import dev.store.api.v1.Quota;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TxnOp;
 import dev.store.raft.Replica;
 import dev.store.raft.access.AccessTable;
@@ -38,10 +36,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class Quotas implements AppliedListener {
     private static final Logger LOG = LoggerFactory.getLogger(Quotas.class);
-
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     private final Replica replica;
     private final Reads reads;
@@ -136,7 +130,7 @@ public final class Quotas implements AppliedListener {
         }
         // The keys that the command replaces or deletes may offset those that it adds. The read must outlive a
         // disconnected caller, because some commands clean up after such callers.
-        return reads.open(LOCAL)
+        return reads.open(Reads.LOCAL)
                 .thenCompose(view ->
                         reads.pool().submit(() -> growth.net(view)).whenComplete((net, failure) -> view.close()))
                 .thenAccept(tenant::requireRoom);

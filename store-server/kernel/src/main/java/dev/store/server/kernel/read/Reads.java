@@ -1,6 +1,7 @@
 package dev.store.server.kernel.read;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
@@ -20,6 +21,12 @@ import java.util.function.Supplier;
 
 /** Runs reads on a keyspace view at the requested consistency, and closes the view afterwards. */
 public final class Reads {
+
+    /** A serializable read, which this member serves without asking the leader. */
+    public static final ReadOptions LOCAL = ReadOptions.newBuilder()
+            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
+            .build();
+
     private final Replica replica;
     private final ReadPool pool;
     private final Duration timeout;

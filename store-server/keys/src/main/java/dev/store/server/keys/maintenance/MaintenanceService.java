@@ -6,8 +6,6 @@ import dev.store.api.v1.ClusterStatusRequest;
 import dev.store.api.v1.HashRequest;
 import dev.store.api.v1.HashResponse;
 import dev.store.api.v1.MaintenanceGrpc;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.SnapshotChunk;
 import dev.store.api.v1.SnapshotRequest;
 import dev.store.api.v1.StatusRequest;
@@ -34,9 +32,6 @@ import java.util.function.Supplier;
 
 /** The {@code store.v1.Maintenance} service: member status, keyspace hashes and snapshots. */
 public final class MaintenanceService implements BindableService {
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     private final Replica replica;
     private final Reads reads;
@@ -107,7 +102,7 @@ public final class MaintenanceService implements BindableService {
 
     private CompletableFuture<HashResponse> hash(Caller caller, HashRequest request) {
         Requests.revision("revision", request.getRevision());
-        return reads.large(LOCAL, view -> {
+        return reads.large(Reads.LOCAL, view -> {
             ContentHash hash = view.hash(request.getRevision());
             long revision = request.getRevision() == 0 ? view.revision() : request.getRevision();
             return HashResponse.newBuilder()

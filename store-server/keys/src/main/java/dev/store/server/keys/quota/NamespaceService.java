@@ -8,8 +8,6 @@ import dev.store.api.v1.DeleteNamespaceResponse;
 import dev.store.api.v1.ListNamespacesRequest;
 import dev.store.api.v1.ListNamespacesResponse;
 import dev.store.api.v1.NamespacesGrpc;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
@@ -23,6 +21,7 @@ import dev.store.server.kernel.auth.MethodPermission;
 import dev.store.server.kernel.grpc.ServiceMethods;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.quota.Namespaces;
+import dev.store.server.kernel.read.Reads;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import java.util.List;
@@ -31,10 +30,6 @@ import java.util.concurrent.CompletableFuture;
 /** The {@code store.v1.Namespaces} service, which deletes namespaces, and lists those with data of a kind that the caller may read. */
 final class NamespaceService implements BindableService {
     private static final int MAX_PAGE = 1_000;
-
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     private static final List<Data> DATA = List.of(
             new Data(AccessKind.ACCESS_KIND_KEYS, ScopedKey.USER_AREA, ByteString.EMPTY),
@@ -92,7 +87,7 @@ final class NamespaceService implements BindableService {
             Requests.name("after", request.getAfter());
         }
         int limit = request.getLimit() == 0 ? MAX_PAGE : request.getLimit();
-        return context.reads().large(LOCAL, view -> {
+        return context.reads().large(Reads.LOCAL, view -> {
             PermissionSet permissions = context.authorizer().permissions(caller);
             List<String> found = Namespaces.list(
                     view,

@@ -3,14 +3,13 @@ package dev.store.server.mesh.traffic;
 import dev.store.api.Limits;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
-import dev.store.api.v1.ReadConsistency;
-import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ResponseHeader;
 import dev.store.api.v1.TrafficWatchRequest;
 import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.kernel.grpc.ResponseHeaders;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.quota.Quotas;
+import dev.store.server.kernel.read.Reads;
 import dev.store.server.kernel.records.Records;
 import dev.store.server.kernel.subscription.SharedMessages;
 import dev.store.server.kernel.subscription.Subscriber;
@@ -23,9 +22,6 @@ import java.util.function.Predicate;
 /** Fans out policy changes to this member's watches. A change wakes only the watches that cover its service. */
 final class PolicyWatches extends WatchRegistry<PolicyWatches.WatchKey, PolicyWatch>
         implements TrafficPolicies.Listener {
-    private static final ReadOptions FROM_MEMORY = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     /** The key of a subscription. An empty service name means all services. */
     record WatchKey(String namespace, String service) {}
@@ -71,7 +67,7 @@ final class PolicyWatches extends WatchRegistry<PolicyWatches.WatchKey, PolicyWa
                 this,
                 new PolicyWatch.WatchScope(namespace, Set.copyOf(request.getServicesList()), caller, isReadable),
                 request,
-                records.fresh(FROM_MEMORY),
+                records.fresh(Reads.LOCAL),
                 quotas.watch(namespace));
         return add(watch);
     }

@@ -15,6 +15,7 @@ import dev.store.server.consul.protocol.ConsulException;
 import dev.store.server.consul.protocol.ConsulJson;
 import dev.store.server.consul.protocol.ConsulResponse;
 import dev.store.server.consul.request.ConsulBackend;
+import dev.store.server.consul.request.ConsulPermissions;
 import dev.store.server.consul.request.ConsulRequest;
 import dev.store.server.consul.request.ConsulRoutes;
 import dev.store.server.consul.request.InstanceIdLookup;
@@ -23,13 +24,16 @@ import dev.store.server.discovery.directory.Instances;
 import dev.store.server.discovery.directory.ResolvedInstance;
 import dev.store.server.kernel.collections.ConcatenatedList;
 import dev.store.server.kernel.collections.LazyLists;
+import dev.store.server.kernel.http.LargeHttpResponses;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
@@ -45,10 +49,11 @@ public final class AgentRoutes {
     private static final List<String> STATES = List.of("passing", "warning", "critical", "maintenance");
 
     private final RecentOutputs outputs = new RecentOutputs();
+    private final ListCache lists = new ListCache();
 
     public void add(ConsulRoutes routes) {
         new AgentWrites(outputs).add(routes);
-        routes.get("agent/services", AgentRoutes::services)
+        routes.get("agent/services", this::services)
                 .get("agent/checks", this::checks)
                 .get("agent/service/", request -> {
                     Duration wait = request.params().duration("wait");
@@ -60,12 +65,12 @@ public final class AgentRoutes {
                 .get("agent/health/service/name/", this::healthOfName);
     }
 
-    private static CompletableFuture<ConsulResponse> services(ConsulRequest request) {
+    private CompletableFuture<ConsulResponse> services(ConsulRequest request) {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.SERVICE);
-        return request.backend()
-                .requireSomeService(request)
-                .thenCompose(permissions -> ServiceReads.ofAgent(request, permissions))
-                .thenApply(ownInstances -> byId(
+        return list(
+                request,
+                () -> 0,
+                (_, ownInstances) -> byId(
                         ownInstances,
                         "ID",
                         filter,
@@ -74,24 +79,37 @@ public final class AgentRoutes {
 
     private CompletableFuture<ConsulResponse> checks(ConsulRequest request) {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.CHECK);
+        return list(request, outputs::version, (permissions, ownInstances) -> {
+            ResolvedInstance node = request.backend().services().node(permissions.namespace(), request.callerAddress());
+            List<InstanceState> owners = ownInstances;
+            if (node != null && (!ownInstances.isEmpty() || permissions.allows(READ, Instances.NODES))) {
+                owners = new ConcatenatedList<>(List.of(ownInstances, List.of(node.state())));
+            }
+            return byId(
+                    owners,
+                    "CheckID",
+                    filter.and(check -> !ConsulCheckJson.id(check).equals(Nodes.CHECK)),
+                    state -> outputs.checks(permissions.namespace(), state));
+        });
+    }
+
+    /** Responds with a list of the instances on the caller's host. */
+    private CompletableFuture<ConsulResponse> list(
+            ConsulRequest request,
+            LongSupplier outputsVersion,
+            BiFunction<ConsulPermissions, List<InstanceState>, ConsulResponse> render) {
         return request.backend()
                 .requireSomeService(request)
-                .thenCompose(permissions -> ServiceReads.ofAgent(request, permissions)
-                        .thenApply(ownInstances -> {
-                            ResolvedInstance node =
-                                    request.backend().services().node(permissions.namespace(), request.callerAddress());
-                            List<InstanceState> owners = ownInstances;
-                            if (node != null
-                                    && (!ownInstances.isEmpty() || permissions.allows(READ, Instances.NODES))) {
-                                owners = new ConcatenatedList<>(List.of(ownInstances, List.of(node.state())));
-                            }
-                            return byId(
-                                    owners,
-                                    "CheckID",
-                                    filter.and(
-                                            check -> !ConsulCheckJson.id(check).equals(Nodes.CHECK)),
-                                    state -> outputs.checks(permissions.namespace(), state));
-                        }));
+                .thenCompose(permissions -> ServiceReads.namesAtAgent(request, permissions)
+                        .thenCompose(names -> LargeHttpResponses.gather(
+                                request.context(),
+                                () -> lists.ofAgent(
+                                        request,
+                                        permissions,
+                                        names,
+                                        outputsVersion.getAsLong(),
+                                        () -> ServiceReads.ofAgent(request, names)
+                                                .thenApply(own -> render.apply(permissions, own))))));
     }
 
     private static ConsulResponse byId(

@@ -14,7 +14,6 @@ import dev.store.server.consul.protocol.ConsulResponse;
 import dev.store.server.consul.request.BlockingQueries;
 import dev.store.server.consul.request.ConsulRequest;
 import dev.store.server.consul.request.ConsulRoutes;
-import dev.store.server.consul.request.LocalLockState;
 import dev.store.server.consul.request.ServiceReads;
 import dev.store.server.discovery.directory.Aspect;
 import dev.store.server.discovery.directory.Instances;
@@ -22,6 +21,7 @@ import dev.store.server.kernel.admission.WorkClass;
 import dev.store.server.kernel.collections.ConcatenatedList;
 import dev.store.server.kernel.collections.LazyLists;
 import dev.store.server.kernel.http.JsonChunks;
+import dev.store.server.kernel.read.Reads;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -216,7 +216,7 @@ public final class CatalogRoutes {
             if (named(request, found, name).isPresent() || !mayBeId(name)) {
                 return CompletableFuture.completedFuture(found);
             }
-            return ServiceReads.all(request, LocalLockState.LOCAL);
+            return ServiceReads.all(request, Reads.LOCAL);
         });
     }
 

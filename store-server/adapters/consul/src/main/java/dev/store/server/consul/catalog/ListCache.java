@@ -1,20 +1,26 @@
 package dev.store.server.consul.catalog;
 
+import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.ReadOptions;
 import dev.store.server.consul.model.ServiceDefinitionTranslator;
 import dev.store.server.consul.protocol.ConsulQueryParams;
 import dev.store.server.consul.protocol.ConsulResponse;
 import dev.store.server.consul.request.BlockingQueries;
+import dev.store.server.consul.request.ConsulPermissions;
 import dev.store.server.consul.request.ConsulRequest;
-import dev.store.server.consul.request.LocalLockState;
 import dev.store.server.consul.request.ServiceReads;
 import dev.store.server.discovery.directory.Aspect;
+import dev.store.server.discovery.directory.Instances;
+import dev.store.server.discovery.directory.ResolvedService;
+import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.kernel.http.EncodedBody;
 import dev.store.server.kernel.http.ResponseCache;
+import dev.store.server.kernel.read.Reads;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Caches encoded lists until their services change, because building one costs more than the rest of the request. */
@@ -59,6 +65,43 @@ final class ListCache {
     }
 
     /**
+     * Gets a list of the agent on the caller's host, which has no index. Call it inside {@link LargeHttpResponses#gather}.
+     *
+     * @param services those whose instances the list may show
+     * @param outputs the {@linkplain RecentOutputs#version version} of the outputs that it shows; 0 if it shows none
+     */
+    CompletableFuture<ConsulResponse> ofAgent(
+            ConsulRequest request,
+            ConsulPermissions permissions,
+            List<String> services,
+            long outputs,
+            Supplier<CompletableFuture<ConsulResponse>> build) {
+        if (isUncacheable(request)) {
+            return build.get();
+        }
+        ServiceDirectory directory = request.backend().services();
+        long version = outputs
+                + directory.revision(permissions.namespace(), Aspect.ofHost(request.callerAddress()))
+                + ResolvedService.version(services.stream()
+                        .flatMap(name -> Stream.ofNullable(directory.service(permissions.namespace(), name))));
+        Key key = key(
+                request,
+                List.of(
+                        request.callerAddress(),
+                        services,
+                        permissions.allows(AccessAction.ACCESS_ACTION_READ, Instances.NODES)));
+        EncodedBody cached = lists.find(key, version);
+        return cached == null
+                ? build.get().thenCompose(response -> response.cached(request.context(), lists, key, version))
+                : ConsulResponse.serializedJson(cached.plain(request.context())).completed();
+    }
+
+    private static boolean isUncacheable(ConsulRequest request) {
+        ConsulQueryParams params = request.params();
+        return params.has("filter") || params.has("near") || params.has("pretty");
+    }
+
+    /**
      * @param context returns null if the list cannot be shared
      * @param lastChange it also checks the caller's permission
      */
@@ -67,8 +110,7 @@ final class ListCache {
             Supplier<@Nullable Object> context,
             Function<ReadOptions, CompletableFuture<ServiceReads.Result>> lastChange,
             BlockingQueries.Query query) {
-        ConsulQueryParams params = request.params();
-        if (params.has("filter") || params.has("near") || params.has("pretty") || context.get() == null) {
+        if (isUncacheable(request) || context.get() == null) {
             return query;
         }
         return (read, known) -> lastChange.apply(read).thenCompose(now -> {
@@ -81,7 +123,7 @@ final class ListCache {
                         .completed();
             }
             // This member is fresh enough now.
-            return query.execute(LocalLockState.LOCAL, known)
+            return query.execute(Reads.LOCAL, known)
                     .thenCompose(response -> key == null || !key.context.equals(context.get())
                             ? response.completed()
                             : response.withIndex(now.index(known)).cached(request.context(), lists, key, now.index()));

@@ -10,6 +10,7 @@ import dev.store.server.consul.model.StoredFields;
 import dev.store.server.discovery.directory.Instances;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -32,6 +33,7 @@ final class RecentOutputs {
 
     private final Cache<Key, Output> outputs =
             CacheBuilder.newBuilder().maximumSize(MAX_ENTRIES).build();
+    private final AtomicLong version = new AtomicLong();
 
     /**
      * Records a reported output.
@@ -39,8 +41,16 @@ final class RecentOutputs {
      * @param before the owner of the check as it was before the report
      */
     void reported(String namespace, InstanceState before, String check, String output) {
-        stored(before, check)
-                .ifPresent(stored -> outputs.put(key(namespace, before, check), new Output(stored, output)));
+        stored(before, check).map(stored -> new Output(stored, output)).ifPresent(newest -> {
+            if (!newest.equals(outputs.asMap().put(key(namespace, before, check), newest))) {
+                version.incrementAndGet();
+            }
+        });
+    }
+
+    /** A number that rises whenever an output has changed. */
+    long version() {
+        return version.get();
     }
 
     /** The checks of an instance or node record, with their newest outputs. */

@@ -8,10 +8,10 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.server.consul.model.CompanionKeys;
 import dev.store.server.consul.protocol.ConsulResponse;
 import dev.store.server.consul.request.ConsulRequest;
-import dev.store.server.consul.request.LocalLockState;
 import dev.store.server.kernel.collections.BoundedMap;
 import dev.store.server.kernel.http.EncodedBody;
 import dev.store.server.kernel.http.ResponseCache;
+import dev.store.server.kernel.read.Reads;
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -54,7 +54,7 @@ final class KeyListCache {
                 .thenCompose(revision -> isCurrent(request, key, last, revision)
                         .thenCompose(current -> current
                                 ? CompletableFuture.completedFuture(reuse(request, key, last, body, revision))
-                                : read(request, LocalLockState.LOCAL, key, render, true)));
+                                : read(request, Reads.LOCAL, key, render, true)));
     }
 
     private static CompletableFuture<Boolean> isCurrent(ConsulRequest request, Key key, Known last, long revision) {

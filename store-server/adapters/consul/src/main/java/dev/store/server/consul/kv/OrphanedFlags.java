@@ -55,7 +55,7 @@ public final class OrphanedFlags {
         if (!replica.info().ready()) {
             return CompletableFuture.completedFuture(null);
         }
-        return reads.large(LocalLockState.LOCAL, this::deletedKeysByNamespace).thenCompose(this::deleteFlags);
+        return reads.large(Reads.LOCAL, this::deletedKeysByNamespace).thenCompose(this::deleteFlags);
     }
 
     private Map<String, List<ByteString>> deletedKeysByNamespace(KeyspaceView view) {

@@ -12,7 +12,6 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.Port;
-import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.LeaderContact;
@@ -41,6 +40,7 @@ import dev.store.server.kernel.collections.ConcatenatedList;
 import dev.store.server.kernel.collections.LazyLists;
 import dev.store.server.kernel.http.AdapterCalls;
 import dev.store.server.kernel.module.ServerContext;
+import dev.store.server.kernel.read.Reads;
 import dev.store.server.kernel.records.RecordCommand;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -69,9 +69,6 @@ public final class ConsulBackend {
     static final String MEMBERS = "consul";
 
     private static final Caller JOB = Caller.job("consul");
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     private final AdapterCalls calls;
     private final ServerContext context;
@@ -280,7 +277,7 @@ public final class ConsulBackend {
         return permissions(request)
                 .thenCompose(permissions -> permissions.mayReturn(CompanionKeys.prefix(ByteString.EMPTY))
                         ? CompletableFuture.completedFuture(sessions)
-                        : request.onEventLoop(context.reads().large(LOCAL, view -> {
+                        : request.onEventLoop(context.reads().large(Reads.LOCAL, view -> {
                             VisibleLeases visibleLeases = VisibleLeases.to(permissions.caller(), context.replica());
                             return sessions.stream()
                                     .filter(session -> context.replica()

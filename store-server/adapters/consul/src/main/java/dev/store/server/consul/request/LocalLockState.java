@@ -6,7 +6,6 @@ import dev.store.api.Limits;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.MemberRole;
-import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.ReplicaInfo;
@@ -25,6 +24,7 @@ import dev.store.server.consul.model.SessionId;
 import dev.store.server.consul.model.TreeDeletion;
 import dev.store.server.discovery.directory.ConsulSettings;
 import dev.store.server.kernel.module.ServerContext;
+import dev.store.server.kernel.read.Reads;
 import dev.store.server.kernel.records.RecordCommand;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,9 +42,6 @@ import java.util.function.Supplier;
  */
 public final class LocalLockState {
     public static final Caller JOB = Caller.job("consul");
-    public static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     /**
      * A lock delay below this counts as no delay, because it is over before a client can send its next request to
@@ -101,7 +98,7 @@ public final class LocalLockState {
     public CompletableFuture<Long> seenRevision(ConsulRequest request, ByteString key, long index) {
         Scope scope = Scope.user(ConsulBackend.namespace(request));
         List<ByteString> keys = List.of(key, CompanionKeys.meta(key), CompanionKeys.holder(key));
-        return request.onEventLoop(context.reads().newest(Lists.transform(keys, scope::key), LOCAL))
+        return request.onEventLoop(context.reads().newest(Lists.transform(keys, scope::key), Reads.LOCAL))
                 .thenApply(found -> {
                     List<KeyValue> entries = new ArrayList<>();
                     for (int i = 0; i < keys.size(); i++) {

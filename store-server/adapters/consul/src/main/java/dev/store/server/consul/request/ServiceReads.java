@@ -273,29 +273,29 @@ public final class ServiceReads {
         return found;
     }
 
-    /** The instances that the agent on the caller's host would list, and that the caller may read. */
-    public static CompletableFuture<List<InstanceState>> ofAgent(ConsulRequest request, ConsulPermissions permissions) {
+    /** The services that may have instances which the agent on the caller's host would list, and that the caller may read. */
+    public static CompletableFuture<List<String>> namesAtAgent(ConsulRequest request, ConsulPermissions permissions) {
         ConsulBackend backend = request.backend();
-        String namespace = permissions.namespace();
-
         return backend.awaitFresh(request, request.readOptions())
                 .thenCompose(_ -> backend.byAgent()
                         .find(
-                                namespace,
+                                permissions.namespace(),
                                 request.callerAddress(),
                                 request.context().blockingTaskExecutor()))
-                .thenCompose(names -> LargeHttpResponses.gather(request.context(), () -> {
-                    List<String> readable = names.stream()
-                            .filter(name -> permissions.allows(AccessAction.ACCESS_ACTION_READ, name))
-                            .toList();
-                    long instances = readable.stream()
-                            .flatMap(
-                                    name -> Stream.ofNullable(backend.services().service(namespace, name)))
-                            .mapToLong(service -> service.instances().size())
-                            .sum();
-                    return CompletableFuture.supplyAsync(
-                            () -> ownInstances(request, namespace, readable), executorFor(request, instances));
-                }));
+                .thenApply(names -> names.stream()
+                        .filter(name -> permissions.allows(AccessAction.ACCESS_ACTION_READ, name))
+                        .toList());
+    }
+
+    /** The instances of some services that the agent on the caller's host would list. Call it inside {@link LargeHttpResponses#gather}. */
+    public static CompletableFuture<List<InstanceState>> ofAgent(ConsulRequest request, List<String> services) {
+        String namespace = ConsulBackend.namespace(request);
+        long instances = services.stream()
+                .flatMap(name -> Stream.ofNullable(request.backend().services().service(namespace, name)))
+                .mapToLong(service -> service.instances().size())
+                .sum();
+        return CompletableFuture.supplyAsync(
+                () -> ownInstances(request, namespace, services), executorFor(request, instances));
     }
 
     /** The executor that filters this many instances: the calling thread, unless they are many. */

@@ -10,7 +10,6 @@ import dev.store.raft.lease.LeaseState;
 import dev.store.server.consul.model.CompanionKeys;
 import dev.store.server.consul.model.SessionId;
 import dev.store.server.consul.model.SessionRecord;
-import dev.store.server.consul.request.LocalLockState;
 import dev.store.server.kernel.read.Reads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +45,7 @@ public final class PermanentSessions {
         if (!replica.info().ready()) {
             return CompletableFuture.completedFuture(null);
         }
-        return reads.large(LocalLockState.LOCAL, this::leasesByNamespace)
+        return reads.large(Reads.LOCAL, this::leasesByNamespace)
                 .thenCompose(this::keepAlive)
                 .exceptionally(failure -> {
                     LOG.debug("could not renew the Consul sessions without a TTL: {}", failure.toString());

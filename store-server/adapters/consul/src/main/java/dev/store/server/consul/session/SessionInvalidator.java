@@ -17,6 +17,7 @@ import dev.store.server.consul.model.SessionRecord;
 import dev.store.server.consul.request.LocalLockState;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.kernel.module.ServerContext;
+import dev.store.server.kernel.read.Reads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -50,7 +51,7 @@ public final class SessionInvalidator {
 
     CompletableFuture<Void> run(String namespace) {
         return context.reads()
-                .large(LocalLockState.LOCAL, view -> watched(view, namespace))
+                .large(Reads.LOCAL, view -> watched(view, namespace))
                 .thenCompose(sessions -> {
                     if (sessions.isEmpty()) {
                         return CompletableFuture.completedFuture(null);
@@ -60,7 +61,7 @@ public final class SessionInvalidator {
                             .max()
                             .orElseThrow();
                     return context.records()
-                            .fresh(LocalLockState.LOCAL.toBuilder()
+                            .fresh(Reads.LOCAL.toBuilder()
                                     .setAtLeastRevision(newest)
                                     .build())
                             .thenCompose(revision -> context.reads().pool().submit(() -> failed(namespace, sessions)))

@@ -29,7 +29,9 @@ class CachedCatalogTest extends OneNode {
             "health/node/host-1",
             "health/node/127.0.0.1",
             "health/state/critical",
-            "health/state/warning");
+            "health/state/warning",
+            "agent/services",
+            "agent/checks");
 
     private ConsulClient consul;
     private String scope;
@@ -53,7 +55,9 @@ class CachedCatalogTest extends OneNode {
                 assertThat(cached.json())
                         .as("%s after %s", list, change)
                         .isEqualTo(consul.get(list + scope + "&pretty").json());
-                if (earlier != null && !earlier.body().equals(cached.body())) {
+                if (earlier != null
+                        && !list.startsWith("agent/")
+                        && !earlier.body().equals(cached.body())) {
                     assertThat(cached.index()).as("%s after %s", list, change).isGreaterThan(earlier.index());
                 }
             }
@@ -79,7 +83,9 @@ class CachedCatalogTest extends OneNode {
                     {"Node": "host-%d", "ServiceID": "%s"}""".formatted(host, random.nextInt(4) == 0 ? "" : "i" + id)};
             case 6 -> new String[] {"agent/service/register", """
                     {"Name": "s1", "ID": "own", "Port": %d, "Check": {"CheckID": "beat", "TTL": "1h"}}""".formatted(80 + id)};
-            case 7 -> new String[] {"agent/check/update/beat", "{\"Status\": \"" + status + "\"}"};
+            case 7 ->
+                new String[] {"agent/check/update/beat", "{\"Status\": \"" + status + "\", \"Output\": \"" + id + "\"}"
+                };
             default -> new String[] {"agent/maintenance", ""};
         };
         // Some of the requests name what does not exist, and are refused.
@@ -137,6 +143,21 @@ class CachedCatalogTest extends OneNode {
                         .setCheck("up")
                         .setStatus(HealthStatus.valueOf("HEALTH_STATUS_" + status.toUpperCase(Locale.ROOT)))
                         .build());
+    }
+
+    @Test
+    void theAgentsChecksShowAnOutputThatIsNotStoredYet() {
+        consul.put("agent/service/register" + scope, """
+                {"Name": "own", "Check": {"CheckID": "beat", "TTL": "1h", "Status": "passing"}}""");
+
+        for (String note : List.of("first", "second", "third")) {
+            consul.put("agent/check/pass/beat" + scope + "&note=" + note, "");
+            assertThat(consul.get("agent/checks" + scope)
+                            .json()
+                            .at("/beat/Output")
+                            .asString())
+                    .isEqualTo(note);
+        }
     }
 
     @Test

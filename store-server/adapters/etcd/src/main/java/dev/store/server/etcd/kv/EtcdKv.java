@@ -1,7 +1,6 @@
 package dev.store.server.etcd.kv;
 
 import com.google.protobuf.ByteString;
-import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.Txn;
 import dev.store.raft.Caller;
@@ -46,9 +45,6 @@ import java.util.function.BiFunction;
 /** etcd's KV service. */
 public final class EtcdKv implements BindableService {
     private static final ReadOptions LINEARIZABLE = ReadOptions.getDefaultInstance();
-    private static final ReadOptions SERIALIZABLE = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     private final EtcdContext context;
     private final Replica replica;
@@ -181,6 +177,6 @@ public final class EtcdKv implements BindableService {
     }
 
     private static ReadOptions options(boolean serializable) {
-        return serializable ? SERIALIZABLE : LINEARIZABLE;
+        return serializable ? Reads.LOCAL : LINEARIZABLE;
     }
 }

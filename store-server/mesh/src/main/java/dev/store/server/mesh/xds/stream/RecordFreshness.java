@@ -1,15 +1,12 @@
 package dev.store.server.mesh.xds.stream;
 
-import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
+import dev.store.server.kernel.read.Reads;
 import dev.store.server.kernel.records.Records;
 import java.util.concurrent.CompletableFuture;
 
 /** Reports the freshness of the in-memory views from which xDS resources are built. */
 public record RecordFreshness(Records records) implements XdsContext.Freshness {
-    private static final ReadOptions LOCAL = ReadOptions.newBuilder()
-            .setConsistency(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE)
-            .build();
 
     @Override
     public long reached() {
@@ -31,8 +28,8 @@ public record RecordFreshness(Records records) implements XdsContext.Freshness {
             return records.fresh(ReadOptions.getDefaultInstance());
         }
         return records.reads()
-                .fresh(LOCAL)
+                .fresh(Reads.LOCAL)
                 .thenCompose(applied -> records.fresh(
-                        LOCAL.toBuilder().setAtLeastRevision(applied).build()));
+                        Reads.LOCAL.toBuilder().setAtLeastRevision(applied).build()));
     }
 }
