@@ -76,9 +76,11 @@ public final class InterfacesBenchmark {
             api.seed(new DataSet(0), USUAL);
             Objects.requireNonNull(scripts.get(true)).forEach(script -> setUp(api, script));
             pass(name, api, USUAL, results);
-            warmUp(api, results.keySet());
+            warmUp(api, results.keySet(), USUAL, warmUp);
             pass(name, api, USUAL, results);
             api.seed(USUAL, LARGE);
+            // At both sizes, the timed requests find data that has been read before.
+            warmUp(api, results.keySet(), LARGE, warmUp.dividedBy(3));
             pass(name, api, LARGE, results);
             testbed.checkAlive();
             List<ResultTable.Row> rows = new ArrayList<>();
@@ -98,11 +100,11 @@ public final class InterfacesBenchmark {
         }
     }
 
-    private void warmUp(Api api, Set<Script> scripts) {
+    private static void warmUp(Api api, Set<Script> scripts, DataSet data, Duration total) {
         for (Target target : api.warmingUp()) {
             for (Script script : scripts) {
                 try (Driver driver = new Driver(target, script.clients(api.clients()))) {
-                    var _ = driver.time(script, USUAL, warmUp.dividedBy(scripts.size()));
+                    var _ = driver.time(script, data, total.dividedBy(scripts.size()));
                 } catch (CompletionException e) {
                     // The next pass reports a script that keeps failing.
                 }
