@@ -13,13 +13,13 @@ import dev.store.server.etcd.kv.EtcdKv;
 import dev.store.server.etcd.kv.EtcdLeases;
 import dev.store.server.etcd.protocol.EtcdContext;
 import dev.store.server.etcd.protocol.EtcdHeaders;
-import dev.store.server.etcd.protocol.InitialRevision;
 import dev.store.server.etcd.watch.EtcdWatch;
 import dev.store.server.kernel.auth.LeaseAuthorizer;
 import dev.store.server.kernel.metrics.MetricsCollector;
 import dev.store.server.kernel.module.Ports;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.module.ServerModule;
+import dev.store.server.kernel.records.InitialRevision;
 import dev.store.server.kernel.settings.LimitsSettings;
 import dev.store.server.keys.accounts.Accounts;
 import dev.store.server.keys.accounts.LoginRenewal;
@@ -59,7 +59,7 @@ public final class EtcdModule implements ServerModule {
                 replica,
                 serverContext.reads(),
                 headers,
-                new InitialRevision(replica, serverContext.reads()),
+                new InitialRevision(replica, serverContext.reads(), "etcd"),
                 serverContext.threads().watches());
         EtcdLeases leases = new EtcdLeases(
                 context,

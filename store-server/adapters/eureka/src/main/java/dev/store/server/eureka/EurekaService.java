@@ -128,8 +128,7 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
         try {
             EurekaRoute route = EurekaRoute.of(request.method(), context.path().substring(PATH.length()));
             response = route.isRead()
-                    ? whenLoaded(context)
-                            .thenCompose(_ -> LargeHttpResponses.gather(context, () -> read(context, route, json)))
+                    ? whenLoaded(context).thenCompose(_ -> gather(context, route, json))
                     : request.aggregate().thenCompose(body -> applyWrite(context, route, body.content(), json));
         } catch (RuntimeException e) {
             response = CompletableFuture.failedFuture(e);
@@ -149,7 +148,17 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
         return loaded.isDone() ? loaded : loaded.thenApplyAsync(revision -> revision, context.eventLoop());
     }
 
-    private CompletableFuture<HttpResponse> read(ServiceRequestContext context, EurekaRoute route, boolean json) {
+    /**
+     * A full fetch may wait for its turn to build the list. Any list that was begun since it arrived then serves it too. Otherwise,
+     * while the registry changes, each waiting client would build its own.
+     */
+    private CompletableFuture<HttpResponse> gather(ServiceRequestContext context, EurekaRoute route, boolean json) {
+        long arrivedAt = route.operation() == EurekaRoute.Operation.GET_ALL ? changes.registryVersion() : 0;
+        return LargeHttpResponses.gather(context, () -> read(context, route, json, arrivedAt));
+    }
+
+    private CompletableFuture<HttpResponse> read(
+            ServiceRequestContext context, EurekaRoute route, boolean json, long arrivedAt) {
         // The hash in front of a list takes a pass over all its instances.
         context.setRequestTimeout(TimeoutMode.SET_FROM_START, ListBody.TIMEOUT);
         return switch (route.operation()) {
@@ -159,6 +168,7 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
                         .thenCompose(_ -> list(
                                 context,
                                 new ListKey(route, json, takesInventory(context)),
+                                arrivedAt,
                                 changes.registryVersion(),
                                 () -> shown.list(shown.names(), _ -> true, 1, accountant(context))));
             }
@@ -168,6 +178,7 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
                         .thenCompose(version -> list(
                                 context,
                                 new ListKey(route, json, ""),
+                                version,
                                 version,
                                 () -> changes.list(accountant(context))));
             case GET_VIP, GET_SECURE_VIP ->
@@ -219,10 +230,10 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
         return body(root("instance", instance.json()), json).send(context, type(json));
     }
 
-    /** A list can be large, so it is encoded off the event loops, and once for each version. */
+    /** A list can be large, so it is encoded off the event loops, and once for each version. A cached one may be as old as {@code oldest}. */
     private CompletableFuture<HttpResponse> list(
-            ServiceRequestContext context, ListKey key, long version, Supplier<ObjectNode> list) {
-        EncodedBody cached = lists.find(key, version);
+            ServiceRequestContext context, ListKey key, long oldest, long version, Supplier<ObjectNode> list) {
+        EncodedBody cached = lists.find(key, oldest, version);
         if (cached != null) {
             return CompletableFuture.completedFuture(cached.send(context, type(key.json)));
         }
@@ -244,13 +255,15 @@ final class EurekaService implements NonStreamingService, ClassifiedService {
             boolean json,
             List<ResolvedService> services,
             Supplier<ObjectNode> list) {
+        long version = ResolvedService.version(services.stream());
         return list(
                 context,
                 new ListKey(
                         route,
                         json,
                         services.stream().map(ResolvedService::name).toList()),
-                ResolvedService.version(services.stream()),
+                version,
+                version,
                 list);
     }
 

@@ -14,6 +14,9 @@ public record Aspect(Kind kind, String host) {
     /** Which instances and nodes exist, and how they were registered, without their health. It includes those that callers get in a failover. */
     public static final Aspect DEFINITIONS = new Aspect(Kind.DEFINITIONS, "");
 
+    /** The definitions of nodes: their records, and the instances on nodes that have none. */
+    public static final Aspect NODES = new Aspect(Kind.NODES, "");
+
     /** The {@linkplain ServiceDirectory#troubled troubled} services and nodes. */
     public static final Aspect TROUBLE = new Aspect(Kind.TROUBLE, "");
 
@@ -21,6 +24,7 @@ public record Aspect(Kind kind, String host) {
     public enum Kind {
         ALL,
         DEFINITIONS,
+        NODES,
         TROUBLE,
         HOST
     }

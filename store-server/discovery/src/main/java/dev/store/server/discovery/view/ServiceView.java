@@ -453,6 +453,9 @@ public final class ServiceView implements RecordView {
             if (change.kind() != RecordKind.SERVICE) {
                 InstanceKey key = InstanceKey.of(change.key());
                 aspects.markHost(namespace, find(namespace, key));
+                if (change.kind() == RecordKind.INSTANCE) {
+                    markNodes(namespace, key);
+                }
                 if (change.kind() == RecordKind.INSTANCE || service.equals(Instances.NODES)) {
                     keys.add(key);
                 }
@@ -534,7 +537,20 @@ public final class ServiceView implements RecordView {
         if (wasTroubled || visible.troubled.contains(name)) {
             aspects.mark(namespace, Aspect.TROUBLE);
         }
-        keys.forEach(key -> aspects.markHost(namespace, find(namespace, key)));
+        for (InstanceKey key : keys) {
+            aspects.markHost(namespace, find(namespace, key));
+            markNodes(namespace, key);
+        }
+    }
+
+    /** Marks {@link Aspect#NODES} if an instance defines its node. Call it before and after the instance is redefined. */
+    private void markNodes(String namespace, InstanceKey key) {
+        LiveInstance instance = find(namespace, key);
+        if (instance != null
+                && (key.service().equals(Instances.NODES)
+                        || find(namespace, InstanceKey.of(Instances.nodeRef(instance.host()))) == null)) {
+            aspects.mark(namespace, Aspect.NODES);
+        }
     }
 
     private ServiceRecords records(Map<String, Map<String, ServiceRecords>> all, String namespace, ByteString key) {

@@ -8,6 +8,7 @@ import com.linecorp.armeria.common.HttpResponse;
 import com.linecorp.armeria.common.HttpStatus;
 import com.linecorp.armeria.common.MediaType;
 import com.linecorp.armeria.common.ResponseHeaders;
+import com.linecorp.armeria.common.ResponseHeadersBuilder;
 import com.linecorp.armeria.server.ServiceRequestContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -25,6 +27,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The body of a response that can be sent many times. A long one is held only in compressed form. Thread-safe. */
 public final class EncodedBody {
+
+    /** The headers of a response with a {@linkplain #compressed compressed} body. */
+    public static final Map<String, String> GZIP_HEADERS =
+            Map.of("content-encoding", "gzip", "vary", "accept-encoding");
     /** A shorter body fits into one packet anyway. */
     private static final int MIN_COMPRESSED_BYTES = 1_400;
 
@@ -102,21 +108,25 @@ public final class EncodedBody {
         return ListBody.of(new Inflation(gzip.get()), CHUNK_BYTES);
     }
 
-    /** Builds a response with status 200, inside {@link LargeHttpResponses#gather}. It is compressed if the client accepts that. */
-    public HttpResponse send(ServiceRequestContext request, MediaType type) {
+    /** The body in gzip for one request, inside {@link LargeHttpResponses#gather}; null if it is short, or the client does not accept that. */
+    public @Nullable HttpData compressed(ServiceRequestContext request) {
         if (!acceptsGzip(request) || (plain != null && plain.length() < MIN_COMPRESSED_BYTES)) {
-            return plain(request).send(request, type);
+            return null;
         }
         byte[] compressed = gzip.get();
         LargeHttpResponses.need(request, compressed.length);
-        return LargeHttpResponses.send(
-                request,
-                ResponseHeaders.builder(HttpStatus.OK)
-                        .contentType(type)
-                        .set(HttpHeaderNames.CONTENT_ENCODING, "gzip")
-                        .set(HttpHeaderNames.VARY, "accept-encoding")
-                        .build(),
-                HttpData.wrap(compressed));
+        return HttpData.wrap(compressed);
+    }
+
+    /** Builds a response with status 200, inside {@link LargeHttpResponses#gather}. It is compressed if the client accepts that. */
+    public HttpResponse send(ServiceRequestContext request, MediaType type) {
+        HttpData compressed = compressed(request);
+        if (compressed == null) {
+            return plain(request).send(request, type);
+        }
+        ResponseHeadersBuilder headers = ResponseHeaders.builder(HttpStatus.OK).contentType(type);
+        GZIP_HEADERS.forEach(headers::set);
+        return LargeHttpResponses.send(request, headers.build(), compressed);
     }
 
     private static boolean acceptsGzip(ServiceRequestContext request) {

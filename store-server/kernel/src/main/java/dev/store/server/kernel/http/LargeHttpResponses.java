@@ -83,13 +83,17 @@ public final class LargeHttpResponses {
      * throws must propagate to that method.
      */
     public static void need(ServiceRequestContext request, long bytes) {
-        if (bytes < BYTES || PERMITS.isHeldBy(request)) {
+        if (bytes < BYTES || hasPermit(request)) {
             return;
         }
         if (!ResponseMemory.ofProcess().hasRoom() || !PERMITS.tryAcquire(request)) {
             throw new NoPermitException();
         }
         releaseOnCompletion(request);
+    }
+
+    static boolean hasPermit(ServiceRequestContext request) {
+        return PERMITS.isHeldBy(request);
     }
 
     private static CompletableFuture<Void> permit(ServiceRequestContext request) {

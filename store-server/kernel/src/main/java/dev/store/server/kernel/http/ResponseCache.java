@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An LRU cache of encoded responses, which all callers share until their data changes. The route checks each caller's permission first.
- * Thread-safe. It needs no lock against many builds of one response, because a large build needs a {@linkplain LargeHttpResponses permit},
- * and a request that has waited for one starts again.
+ * Thread-safe. Concurrent builds of one response are limited by the {@linkplain LargeHttpResponses permits} if it is large, and otherwise by
+ * a {@link SingleFlight}.
  *
  * @param <K> everything that selects and formats the response; its string form is taken as its size
  */
@@ -33,8 +33,13 @@ public final class ResponseCache<K> {
 
     /** The response for a version of its data; null if it is not cached. */
     public @Nullable EncodedBody find(K key, long version) {
+        return find(key, version, version);
+    }
+
+    /** The response for any version in a range, inclusive. */
+    public @Nullable EncodedBody find(K key, long oldest, long newest) {
         Entry entry = ENTRIES.getIfPresent(new Slot(this, key));
-        return entry != null && entry.version == version ? entry.body : null;
+        return entry != null && oldest <= entry.version && entry.version <= newest ? entry.body : null;
     }
 
     /**

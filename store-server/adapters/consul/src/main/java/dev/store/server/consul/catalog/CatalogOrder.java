@@ -13,11 +13,13 @@ record CatalogOrder(boolean far, String node, String id) implements Comparable<C
             .thenComparing(CatalogOrder::id, String.CASE_INSENSITIVE_ORDER);
 
     static CatalogOrder of(ConsulRequest request, String node, String id) {
+        return new CatalogOrder(!node.equalsIgnoreCase(first(request)), node, id);
+    }
+
+    /** The node that the request wants first; empty if there is none. */
+    static String first(ConsulRequest request) {
         String near = request.params().text("near");
-        return new CatalogOrder(
-                !node.equalsIgnoreCase(near.equals("_agent") || near.equals("_ip") ? request.callerAddress() : near),
-                node,
-                id);
+        return near.equals("_agent") || near.equals("_ip") ? request.callerAddress() : near;
     }
 
     @Override

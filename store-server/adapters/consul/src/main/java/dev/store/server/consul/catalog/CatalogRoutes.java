@@ -22,7 +22,9 @@ import dev.store.server.kernel.collections.ConcatenatedList;
 import dev.store.server.kernel.collections.LazyLists;
 import dev.store.server.kernel.http.JsonChunks;
 import dev.store.server.kernel.read.Reads;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
@@ -107,10 +109,17 @@ public final class CatalogRoutes {
     }
 
     private static List<InstanceState> onWantedNodes(ConsulRequest request, ServiceReads.Result found) {
-        return request.params().has("node-meta")
-                ? LazyLists.filter(
-                        found.instances(), state -> CatalogNode.of(state).matchesNodeMeta(request.params()))
-                : found.instances();
+        if (!request.params().has("node-meta")) {
+            return found.instances();
+        }
+        // The instances on a node with a record share its metadata, which is stored as JSON.
+        Map<String, Boolean> byRecord = new HashMap<>();
+        Predicate<InstanceState> matches = state -> CatalogNode.of(state).matchesNodeMeta(request.params());
+        return LazyLists.filter(
+                found.instances(),
+                state -> state.hasNode()
+                        ? byRecord.computeIfAbsent(Instances.host(state.getInstance()), _ -> matches.test(state))
+                        : matches.test(state));
     }
 
     private static List<InstanceState> sorted(ConsulRequest request, List<InstanceState> instances) {
@@ -189,7 +198,7 @@ public final class CatalogRoutes {
         ConsulFilter filter = ConsulFilter.of(request, FilterType.NODE);
         return all(
                 request,
-                Aspect.DEFINITIONS,
+                Aspect.NODES,
                 ServiceReads::nodes,
                 /* withOwnNode= */ true,
                 (found, known) -> list(

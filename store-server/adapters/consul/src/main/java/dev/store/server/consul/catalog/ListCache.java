@@ -1,7 +1,9 @@
 package dev.store.server.consul.catalog;
 
+import com.linecorp.armeria.server.ServiceRequestContext;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.ReadOptions;
+import dev.store.server.consul.filter.ConsulFilter;
 import dev.store.server.consul.model.ServiceDefinitionTranslator;
 import dev.store.server.consul.protocol.ConsulQueryParams;
 import dev.store.server.consul.protocol.ConsulResponse;
@@ -15,9 +17,11 @@ import dev.store.server.discovery.directory.ResolvedService;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.kernel.http.EncodedBody;
 import dev.store.server.kernel.http.ResponseCache;
+import dev.store.server.kernel.http.SingleFlight;
 import dev.store.server.kernel.read.Reads;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -26,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /** Caches encoded lists until their services change, because building one costs more than the rest of the request. */
 final class ListCache {
     private final ResponseCache<Key> lists = new ResponseCache<>();
+    private final SingleFlight<Key> builds = new SingleFlight<>();
 
     /** @param context what the list depends on, besides the request's path, parameters and services */
     private record Key(
@@ -36,6 +41,8 @@ final class ListCache {
             boolean inventory,
             List<String> tags,
             List<String> nodeMeta,
+            String filter,
+            String near,
             Object context) {}
 
     /** Wraps a query for the instances of one service. */
@@ -76,7 +83,7 @@ final class ListCache {
             List<String> services,
             long outputs,
             Supplier<CompletableFuture<ConsulResponse>> build) {
-        if (isUncacheable(request)) {
+        if (isPretty(request)) {
             return build.get();
         }
         ServiceDirectory directory = request.backend().services();
@@ -90,15 +97,11 @@ final class ListCache {
                         request.callerAddress(),
                         services,
                         permissions.allows(AccessAction.ACCESS_ACTION_READ, Instances.NODES)));
-        EncodedBody cached = lists.find(key, version);
-        return cached == null
-                ? build.get().thenCompose(response -> response.cached(request.context(), lists, key, version))
-                : ConsulResponse.serializedJson(cached.plain(request.context())).completed();
+        return shared(request, key, version, build, () -> true);
     }
 
-    private static boolean isUncacheable(ConsulRequest request) {
-        ConsulQueryParams params = request.params();
-        return params.has("filter") || params.has("near") || params.has("pretty");
+    private static boolean isPretty(ConsulRequest request) {
+        return request.params().has("pretty");
     }
 
     /**
@@ -110,24 +113,46 @@ final class ListCache {
             Supplier<@Nullable Object> context,
             Function<ReadOptions, CompletableFuture<ServiceReads.Result>> lastChange,
             BlockingQueries.Query query) {
-        if (isUncacheable(request) || context.get() == null) {
+        if (isPretty(request) || context.get() == null) {
             return query;
         }
         return (read, known) -> lastChange.apply(read).thenCompose(now -> {
-            Object shared = context.get();
-            Key key = shared == null ? null : key(request, shared);
-            EncodedBody cached = key == null ? null : lists.find(key, now.index());
-            if (cached != null) {
-                return ConsulResponse.serializedJson(cached.plain(request.context()))
-                        .withIndex(now.index(known))
-                        .completed();
-            }
             // This member is fresh enough now.
-            return query.execute(Reads.LOCAL, known)
-                    .thenCompose(response -> key == null || !key.context.equals(context.get())
-                            ? response.completed()
-                            : response.withIndex(now.index(known)).cached(request.context(), lists, key, now.index()));
+            Supplier<CompletableFuture<ConsulResponse>> build = () -> query.execute(Reads.LOCAL, known);
+            Object before = context.get();
+            return before == null
+                    ? build.get()
+                    : shared(request, key(request, before), now.index(), build, () -> before.equals(context.get()))
+                            .thenApply(response -> response.withIndex(now.index(known)));
         });
+    }
+
+    /**
+     * Returns the cached list, or builds it. A list of a later version serves as well, if another request has just built it.
+     *
+     * @param mayShare asked after the build
+     */
+    private CompletableFuture<ConsulResponse> shared(
+            ConsulRequest request,
+            Key key,
+            long version,
+            Supplier<CompletableFuture<ConsulResponse>> build,
+            BooleanSupplier mayShare) {
+        ServiceRequestContext http = request.context();
+        EncodedBody cached = lists.find(key, version);
+        if (cached != null) {
+            return ConsulResponse.encoded(http, cached).completed();
+        }
+        return builds.run(
+                http,
+                key,
+                version,
+                () -> build.get()
+                        .thenCompose(response -> mayShare.getAsBoolean()
+                                ? ConsulFilter.withinBudget(request, response)
+                                        .thenCompose(filtered -> filtered.cached(http, lists, key, version))
+                                : response.completed()),
+                other -> shared(request, key, Math.max(version, other), build, mayShare));
     }
 
     private static Key key(ConsulRequest request, Object context) {
@@ -140,6 +165,8 @@ final class ListCache {
                 request.takesInventory(),
                 params.values("tag"),
                 params.values("node-meta"),
+                params.text("filter"),
+                CatalogOrder.first(request),
                 context);
     }
 }

@@ -11,58 +11,88 @@ import dev.store.server.consul.request.ConsulRequest;
 import dev.store.server.kernel.collections.BoundedMap;
 import dev.store.server.kernel.http.EncodedBody;
 import dev.store.server.kernel.http.ResponseCache;
+import dev.store.server.kernel.http.SingleFlight;
 import dev.store.server.kernel.read.Reads;
 import java.util.Collections;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * Caches the encoded lists of keys under a prefix until one of those keys changes. Many clients usually read the same prefix, and a
- * listing by separator would otherwise cost far more than it returns. Thread-safe.
+ * Caches encoded lists that are made from the keys under a prefix, until those keys change. Many clients usually read the same prefix, and a
+ * listing by separator or by a session's node would otherwise cost far more than it returns. Thread-safe.
  */
-final class KeyListCache {
+public final class KeyListCache {
+
     /** A shorter list costs less than the check of a cached one. */
     private static final int MIN_ENTRIES = 32;
 
     private static final int MAX_LISTS = 1_000;
     private static final int MAX_KEY_BYTES = 512;
 
-    /** @param separator empty unless only keys are listed */
-    record Key(String namespace, ByteString prefix, boolean keysOnly, String separator) {}
+    /**
+     * Identifies a list.
+     *
+     * @param keysOnly whether it shows no values
+     * @param selection what else decides its content, such as a separator
+     */
+    public record Key(String namespace, ByteString prefix, boolean keysOnly, String selection) {}
 
     /** A response without its index, and what the index is computed from. */
-    record Listing(ConsulResponse response, BlockingIndexCache.ReadSummary summary, long modifyIndex) {}
+    public record Listing(ConsulResponse response, BlockingIndexCache.ReadSummary summary, long modifyIndex) {}
 
     /** @param readAt the version of the cached response; the summary has the last revision at which it was checked */
     private record Known(long readAt, BlockingIndexCache.ReadSummary summary, long modifyIndex) {}
 
     private final Map<Key, Known> known = Collections.synchronizedMap(BoundedMap.lru(MAX_LISTS));
     private final ResponseCache<Key> responses = new ResponseCache<>();
+    private final SingleFlight<Key> builds = new SingleFlight<>();
 
-    /** For a {@link dev.store.server.consul.request.BlockingQueries.Query}: returns the cached list if it is current, or else reads it. */
-    CompletableFuture<Listing> list(
-            ConsulRequest request, ReadOptions read, Key key, Function<KvEntries, ConsulResponse> render) {
-        boolean cacheable =
-                !request.params().has("pretty") && key.prefix.size() + key.separator.length() <= MAX_KEY_BYTES;
-        Known last = cacheable ? known.get(key) : null;
-        EncodedBody body = last == null ? null : responses.find(key, last.readAt);
-        if (last == null || body == null) {
-            return read(request, read, key, render, cacheable);
+    /**
+     * For a {@link dev.store.server.consul.request.BlockingQueries.Query}: returns the cached list if it is current, or else reads it.
+     *
+     * @param source it must give the same list to each caller that may read the prefix
+     */
+    public CompletableFuture<Listing> list(
+            ConsulRequest request,
+            ReadOptions read,
+            Key key,
+            Function<ReadOptions, CompletableFuture<Listing>> source) {
+        if (request.params().has("pretty") || key.prefix.size() + key.selection.length() > MAX_KEY_BYTES) {
+            return source.apply(read);
         }
-        return revision(request, read, key)
-                .thenCompose(revision -> isCurrent(request, key, last, revision)
-                        .thenCompose(current -> current
-                                ? CompletableFuture.completedFuture(reuse(request, key, last, body, revision))
-                                : read(request, Reads.LOCAL, key, render, true)));
+        if (!known.containsKey(key)) {
+            return source.apply(read).thenCompose(listing -> keep(request, key, listing));
+        }
+        return revision(request, read, key).thenCompose(revision -> atLeast(request, key, revision, source));
     }
 
-    private static CompletableFuture<Boolean> isCurrent(ConsulRequest request, Key key, Known last, long revision) {
+    /** Returns the list at a revision that this member has reached, or at a later one. */
+    private CompletableFuture<Listing> atLeast(
+            ConsulRequest request, Key key, long revision, Function<ReadOptions, CompletableFuture<Listing>> source) {
+        Supplier<CompletableFuture<Listing>> build = () -> builds.run(
+                request.context(),
+                key,
+                revision,
+                () -> source.apply(Reads.LOCAL).thenCompose(listing -> keep(request, key, listing)),
+                _ -> atLeast(request, key, revision, source));
+        Known last = known.get(key);
+        if (last == null) {
+            return source.apply(Reads.LOCAL);
+        }
+        EncodedBody body = responses.find(key, last.readAt);
         long checkedAt = last.summary.revision();
         // Reading the list again costs less than reading more revisions than it has keys.
-        return revision - checkedAt > last.summary.count()
-                ? CompletableFuture.completedFuture(false)
-                : request.backend().isUnchanged(request, key.prefix, checkedAt, revision);
+        if (body == null || revision - checkedAt > last.summary.count()) {
+            return build.get();
+        }
+        return request.backend()
+                .lastOverwrite(request, key.prefix, checkedAt, revision)
+                .thenCompose(overwrite -> overwrite.isPresent() && (key.keysOnly || overwrite.getAsLong() == 0)
+                        ? CompletableFuture.completedFuture(
+                                reuse(request, key, last, body, revision, overwrite.getAsLong()))
+                        : build.get());
     }
 
     /** This read is authorized like that of the whole list. */
@@ -79,30 +109,28 @@ final class KeyListCache {
                 .thenApply(response -> response.getResult().getRevision());
     }
 
-    private Listing reuse(ConsulRequest request, Key key, Known last, EncodedBody body, long revision) {
-        BlockingIndexCache.ReadSummary summary = new BlockingIndexCache.ReadSummary(
-                Math.max(revision, last.summary.revision()), last.summary.newest(), last.summary.count());
-        known.replace(key, last, new Known(last.readAt, summary, last.modifyIndex));
-        return new Listing(ConsulResponse.serializedJson(body.plain(request.context())), summary, last.modifyIndex);
+    /** @param overwrite the revision of the last write that the list does not show; it still raises the index */
+    private Listing reuse(ConsulRequest request, Key key, Known last, EncodedBody body, long revision, long overwrite) {
+        Known now = new Known(
+                last.readAt,
+                new BlockingIndexCache.ReadSummary(
+                        Math.max(revision, last.summary.revision()),
+                        Math.max(overwrite, last.summary.newest()),
+                        last.summary.count()),
+                Math.max(overwrite, last.modifyIndex));
+        known.replace(key, last, now);
+        return new Listing(ConsulResponse.encoded(request.context(), body), now.summary, now.modifyIndex);
     }
 
-    private CompletableFuture<Listing> read(
-            ConsulRequest request,
-            ReadOptions read,
-            Key key,
-            Function<KvEntries, ConsulResponse> render,
-            boolean cacheable) {
-        return KvEntries.read(request, read, CompanionKeys.prefix(key.prefix), key.keysOnly)
-                .thenCompose(entries -> {
-                    Known now = new Known(
-                            entries.revision(), BlockingIndexCache.ReadSummary.of(entries), entries.modifyIndex());
-                    ConsulResponse response = render.apply(entries);
-                    CompletableFuture<ConsulResponse> sent = response.completed();
-                    if (cacheable && entries.all().size() >= MIN_ENTRIES) {
-                        known.put(key, now);
-                        sent = response.cached(request.context(), responses, key, now.readAt);
-                    }
-                    return sent.thenApply(encoded -> new Listing(encoded, now.summary, now.modifyIndex));
-                });
+    private CompletableFuture<Listing> keep(ConsulRequest request, Key key, Listing listing) {
+        if (listing.summary.count() < MIN_ENTRIES || listing.response.json() == null) {
+            known.remove(key);
+            return CompletableFuture.completedFuture(listing);
+        }
+        long readAt = listing.summary.revision();
+        known.put(key, new Known(readAt, listing.summary, listing.modifyIndex));
+        return listing.response
+                .cached(request.context(), responses, key, readAt)
+                .thenApply(encoded -> new Listing(encoded, listing.summary, listing.modifyIndex));
     }
 }

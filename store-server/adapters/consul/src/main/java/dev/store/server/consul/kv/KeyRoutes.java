@@ -3,6 +3,7 @@ package dev.store.server.consul.kv;
 import com.google.protobuf.ByteString;
 import com.linecorp.armeria.common.HttpData;
 import com.linecorp.armeria.common.HttpMethod;
+import dev.store.api.v1.ReadOptions;
 import dev.store.server.consul.model.CompanionKeys;
 import dev.store.server.consul.model.KeyOp;
 import dev.store.server.consul.model.KeyOp.Verb;
@@ -80,10 +81,19 @@ public final class KeyRoutes {
         return BlockingQueries.execute(
                 request,
                 KvChangeWatch.ofPrefix(request, indexes, selected),
-                (read, known) -> lists.list(request, read, key, entries -> render(request, prefix, entries))
+                (read, known) -> lists.list(request, read, key, options -> listing(request, options, key))
                         .thenApply(found -> found.response()
                                 .withIndex(
                                         Math.max(found.modifyIndex(), indexes.of(selected, found.summary(), known)))));
+    }
+
+    private static CompletableFuture<KeyListCache.Listing> listing(
+            ConsulRequest request, ReadOptions read, KeyListCache.Key key) {
+        return KvEntries.read(request, read, CompanionKeys.prefix(key.prefix()), key.keysOnly())
+                .thenApply(entries -> new KeyListCache.Listing(
+                        render(request, key.prefix(), entries),
+                        BlockingIndexCache.ReadSummary.of(entries),
+                        entries.modifyIndex()));
     }
 
     /** Consul also accepts the misspelling of its early versions. */

@@ -52,9 +52,12 @@ public record ConsulResponse(
         return new ConsulResponse(200, null, whole(bytes), MediaType.PLAIN_TEXT, 0, 0, Map.of());
     }
 
-    /** A response with JSON that is already serialized. */
-    public static ConsulResponse serializedJson(ListBody json) {
-        return new ConsulResponse(200, null, json, MediaType.JSON, 0, 0, Map.of());
+    /** A response with cached JSON, which is compressed if the client accepts that. Call it inside {@link LargeHttpResponses#gather}. */
+    public static ConsulResponse encoded(ServiceRequestContext request, EncodedBody json) {
+        HttpData compressed = json.compressed(request);
+        return compressed == null
+                ? new ConsulResponse(200, null, json.plain(request), MediaType.JSON, 0, 0, Map.of())
+                : new ConsulResponse(200, null, whole(compressed), MediaType.JSON, 0, 0, EncodedBody.GZIP_HEADERS);
     }
 
     public static ConsulResponse empty(int status) {
@@ -101,10 +104,10 @@ public record ConsulResponse(
             ServiceRequestContext request, ResponseCache<K> cache, K key, long version) {
         Supplier<JsonNode> tree = Suppliers.memoize(Objects.requireNonNull(json)::get)::get;
         return compute(request, () -> {
-            EncodedBody encoded = cache.build(key, version, () -> new JsonChunks(tree.get(), false));
-            return encoded == null
+            EncodedBody built = cache.build(key, version, () -> new JsonChunks(tree.get(), false));
+            return built == null
                     ? withJson(tree.get())
-                    : serializedJson(encoded.plain(request)).withIndex(index);
+                    : encoded(request, built).withIndex(index);
         });
     }
 

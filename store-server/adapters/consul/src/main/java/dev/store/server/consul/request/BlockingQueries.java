@@ -41,7 +41,8 @@ public final class BlockingQueries {
     }
 
     public static CompletableFuture<ConsulResponse> execute(ConsulRequest request, Watch watch, Query query) {
-        return run(request, request.readOptions(), watch, query);
+        ReadOptions read = request.readOptions();
+        return request.backend().awaitInitialRevision(request, read).thenCompose(_ -> run(request, read, watch, query));
     }
 
     /** Like {@link #execute}, for a result that depends on no stored data, and so needs no majority. */

@@ -12,6 +12,7 @@ import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.Port;
+import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.LeaderContact;
@@ -21,8 +22,11 @@ import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.History;
+import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.KeyRange;
+import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.Scope;
+import dev.store.raft.keyspace.ScopedKey;
 import dev.store.raft.keyspace.authz.LeaseAccess;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.lease.LeaseState;
@@ -41,6 +45,7 @@ import dev.store.server.kernel.collections.LazyLists;
 import dev.store.server.kernel.http.AdapterCalls;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.read.Reads;
+import dev.store.server.kernel.records.InitialRevision;
 import dev.store.server.kernel.records.RecordCommand;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,6 +54,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -69,6 +75,7 @@ public final class ConsulBackend {
     static final String MEMBERS = "consul";
 
     private static final Caller JOB = Caller.job("consul");
+    private static final int HISTORY_BYTES = 64 << 10;
 
     private final AdapterCalls calls;
     private final ServerContext context;
@@ -76,6 +83,7 @@ public final class ConsulBackend {
     private final RegionView regions;
     private final CatalogChanges changes;
     private final ServiceIndex byAgent;
+    private final InitialRevision initialRevision;
 
     public ConsulBackend(AdapterCalls calls, ServerContext context, ServiceDirectory services, RegionView regions) {
         this.regions = regions;
@@ -84,6 +92,7 @@ public final class ConsulBackend {
         this.services = services;
         this.changes = new CatalogChanges(services, context.threads().watches());
         this.byAgent = new ServiceIndex(services, InstanceIdLookup::agents);
+        this.initialRevision = new InitialRevision(context.replica(), context.reads(), "consul");
         services.addListener(changes);
     }
 
@@ -197,6 +206,13 @@ public final class ConsulBackend {
         return request.onEventLoop(context.records().freshForClient(read));
     }
 
+    /** Completes once no later write can get the index of an empty result. */
+    CompletableFuture<?> awaitInitialRevision(ConsulRequest request, ReadOptions read) {
+        return request.onEventLoop(initialRevision.beforeRead(
+                read.getConsistency() == ReadConsistency.READ_CONSISTENCY_SERIALIZABLE,
+                () -> CompletableFuture.completedFuture(null)));
+    }
+
     /** This member's knowledge of the cluster. */
     public ReplicaInfo replicaInfo() {
         return context.replica().info();
@@ -248,34 +264,53 @@ public final class ConsulBackend {
     }
 
     /**
-     * Completes with whether the history proves that no key with a prefix has changed after one revision, up to and including another.
-     * The cost follows the number of those revisions.
+     * Reads the history of the keys with a prefix after one revision, up to and including another. If it proves that only the values of
+     * existing entries were replaced, completes with the revision of the last such write, or with 0 if there was none. The cost follows the
+     * number of those revisions.
      */
-    public CompletableFuture<Boolean> isUnchanged(ConsulRequest request, ByteString prefix, long after, long through) {
+    public CompletableFuture<OptionalLong> lastOverwrite(
+            ConsulRequest request, ByteString prefix, long after, long through) {
         if (through <= after) {
-            return CompletableFuture.completedFuture(true);
+            return CompletableFuture.completedFuture(OptionalLong.of(0));
         }
         KeyRange range = KeyRange.prefix(Scope.user(namespace(request)).key(prefix));
         History history = context.replica().history();
         return request.onEventLoop(context.reads().pool().submit(() -> {
             try {
-                History.HistoryPage page = history.read(after + 1, through, range, 1, /* withPrevious= */ false);
-                return page.revisions().isEmpty()
-                        && page.throughRevision() >= through
-                        && history.importMarks().historyStart(range) <= after;
+                History.HistoryPage page =
+                        history.read(after + 1, through, range, HISTORY_BYTES, /* withPrevious= */ false);
+                boolean proven = page.throughRevision() >= through
+                        && history.importMarks().historyStart(range) <= after
+                        && page.revisions().stream()
+                                .flatMap(each -> each.events().stream())
+                                .allMatch(ConsulBackend::isOverwrite);
+                return proven
+                        ? OptionalLong.of(
+                                page.revisions().isEmpty()
+                                        ? 0
+                                        : page.revisions().getLast().revision())
+                        : OptionalLong.empty();
             } catch (StoreException e) {
                 if (e.code() != ErrorCode.COMPACTED) {
                     throw e;
                 }
-                return false;
+                return OptionalLong.empty();
             }
         }));
+    }
+
+    private static boolean isOverwrite(KeyEvent event) {
+        KeyRecord written = event.current();
+        return written != null
+                && written.version() > 1
+                && written.importRevision() == 0
+                && !CompanionKeys.isHidden(ScopedKey.key(event.scopedKey()));
     }
 
     /** Filters out the keys of other teams' sessions, except for sessions that hold a key that the caller may read. */
     public CompletableFuture<List<KeyValue>> visibleSessions(ConsulRequest request, List<KeyValue> sessions) {
         return permissions(request)
-                .thenCompose(permissions -> permissions.mayReturn(CompanionKeys.prefix(ByteString.EMPTY))
+                .thenCompose(permissions -> permissions.seesAllSessions()
                         ? CompletableFuture.completedFuture(sessions)
                         : request.onEventLoop(context.reads().large(Reads.LOCAL, view -> {
                             VisibleLeases visibleLeases = VisibleLeases.to(permissions.caller(), context.replica());

@@ -71,4 +71,9 @@ public record ConsulPermissions(Caller caller, PermissionSet granted, Permission
         return enforced.allows(
                 RequiredPermission.any(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service)));
     }
+
+    /** Whether a response may show the sessions of every team. */
+    public boolean seesAllSessions() {
+        return mayReturn(CompanionKeys.prefix(ByteString.EMPTY));
+    }
 }

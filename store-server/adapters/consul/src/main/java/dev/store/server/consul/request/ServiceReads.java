@@ -3,6 +3,7 @@ package dev.store.server.consul.request;
 import com.google.common.collect.Lists;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.DiscoveryGrpc;
+import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ReadOptions;
@@ -19,6 +20,7 @@ import dev.store.server.discovery.directory.ResolvedInstance;
 import dev.store.server.discovery.directory.ResolvedService;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.kernel.collections.ConcatenatedList;
+import dev.store.server.kernel.collections.LazyLists;
 import dev.store.server.kernel.http.LargeHttpResponses;
 import dev.store.server.kernel.http.ListBody;
 import dev.store.server.kernel.http.PermissionChecks;
@@ -233,17 +235,26 @@ public final class ServiceReads {
                                 request.context().blockingTaskExecutor()));
     }
 
-    /** Like {@link #all}, but only with the services and nodes that can have a check which is not passing. */
+    /** Like {@link #all}, but only with the instances and nodes that can have a check which is not passing. */
     public static CompletableFuture<Result> troubled(ConsulRequest request, ReadOptions read) {
         return indexed(
                 request,
                 read,
                 (services, namespace) -> ConsulBackend.find(
-                                services, namespace, 0, List.copyOf(services.troubled(namespace)), null)
+                                services,
+                                namespace,
+                                0,
+                                List.copyOf(services.troubled(namespace)),
+                                ServiceReads::isTroubled)
                         .instances(),
                 (services, namespace) -> services.troubled(namespace).contains(Instances.NODES)
-                        ? nodeRecords(services, namespace)
+                        ? LazyLists.filter(nodeRecords(services, namespace), ServiceReads::isTroubled)
                         : List.of());
+    }
+
+    private static boolean isTroubled(InstanceState state) {
+        return state.getStatus() != HealthStatus.HEALTH_STATUS_PASSING
+                || state.getInstance().getDraining();
     }
 
     private static List<InstanceState> nodeRecords(ServiceDirectory services, String namespace) {

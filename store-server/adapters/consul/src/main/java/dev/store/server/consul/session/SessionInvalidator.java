@@ -1,5 +1,8 @@
 package dev.store.server.consul.session;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import com.google.protobuf.ByteString;
 import dev.store.api.v1.KeyValue;
 import dev.store.api.v1.Txn;
 import dev.store.raft.keyspace.KeyRange;
@@ -15,11 +18,14 @@ import dev.store.server.consul.model.NodeHealth;
 import dev.store.server.consul.model.SessionId;
 import dev.store.server.consul.model.SessionRecord;
 import dev.store.server.consul.request.LocalLockState;
+import dev.store.server.discovery.directory.Aspect;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.read.Reads;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
@@ -29,15 +35,27 @@ import org.slf4j.LoggerFactory;
  * Invalidates the Consul sessions whose health checks are critical or deregistered, with a command in the Raft log.
  *
  * <p>Any member may do this, even with a stale view. The checks are read at a revision at which the session already
- * exists, and a session must be invalidated if a check is critical at any time of its life.
+ * exists, and a session must be invalidated if a check is critical at any time of its life. A valid session is not evaluated again
+ * until something on its node changes, because every write to the catalog waits for a pass.
  */
 public final class SessionInvalidator {
     private static final Logger LOG = LoggerFactory.getLogger(SessionInvalidator.class);
     private static final int SESSIONS_IN_FLIGHT = 32;
+    private static final int MAX_REMEMBERED = 50_000;
 
     private final ServerContext context;
     private final ServiceDirectory services;
     private final LocalLockState lockState;
+
+    /** The sessions that the last pass of each namespace found valid, by key. */
+    private final Cache<String, Map<ByteString, Examination>> valid = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(MAX_REMEMBERED)
+            .weigher((String _, Map<ByteString, Examination> sessions) -> sessions.size())
+            .build();
+
+    /** @param nodeRevision it was read before the node's checks */
+    private record Examination(long modRevision, Aspect node, long nodeRevision) {}
 
     private record Watched(SessionId id, SessionRecord session, long createRevision) {}
 
@@ -50,8 +68,10 @@ public final class SessionInvalidator {
     }
 
     CompletableFuture<Void> run(String namespace) {
+        // The steps of a pass use it one after the other.
+        Map<ByteString, Examination> examined = new HashMap<>();
         return context.reads()
-                .large(Reads.LOCAL, view -> watched(view, namespace))
+                .large(Reads.LOCAL, view -> outdated(view, namespace, examined))
                 .thenCompose(sessions -> {
                     if (sessions.isEmpty()) {
                         return CompletableFuture.completedFuture(null);
@@ -65,19 +85,36 @@ public final class SessionInvalidator {
                                     .setAtLeastRevision(newest)
                                     .build())
                             .thenCompose(revision -> context.reads().pool().submit(() -> failed(namespace, sessions)))
-                            .thenCompose(failed -> invalidateAll(namespace, failed));
-                });
+                            .thenCompose(failed -> {
+                                failed.forEach(one -> examined.remove(one.watched.id.watchedKey()));
+                                return invalidateAll(namespace, failed);
+                            });
+                })
+                .thenRun(() -> valid.asMap().compute(namespace, (_, _) -> examined.isEmpty() ? null : examined));
     }
 
-    private static List<Watched> watched(KeyspaceView view, String namespace) {
+    /** Returns the sessions that must be evaluated, and notes all sessions in {@code examined}. */
+    private List<Watched> outdated(KeyspaceView view, String namespace, Map<ByteString, Examination> examined) {
+        Map<ByteString, Examination> before = Objects.requireNonNullElse(valid.getIfPresent(namespace), Map.of());
         List<Watched> sessions = new ArrayList<>();
         KeyRange range = KeyRange.prefix(Scope.user(namespace).key(SessionId.WATCHED));
         try (KeyspaceView.KeyCursor cursor = view.scan(range, 0)) {
             while (cursor.next()) {
                 KeyValue entry = cursor.keyRecord().toKeyValue(ScopedKey.key(cursor.scopedKey()), true);
+                Examination last = before.get(entry.getKey());
+                if (last != null
+                        && last.modRevision == entry.getModRevision()
+                        && last.nodeRevision == services.revision(namespace, last.node)) {
+                    examined.put(entry.getKey(), last);
+                    continue;
+                }
                 SessionId id = SessionId.ofKey(SessionId.WATCHED, entry.getKey());
                 SessionRecord session = SessionRecord.parse(id, entry);
                 if (id != null && session != null) {
+                    Aspect node = Aspect.ofHost(session.node());
+                    examined.put(
+                            id.watchedKey(),
+                            new Examination(entry.getModRevision(), node, services.revision(namespace, node)));
                     sessions.add(new Watched(id, session, entry.getCreateRevision()));
                 }
             }

@@ -1,6 +1,5 @@
 package dev.store.server.consul.session;
 
-import com.google.protobuf.ByteString;
 import dev.store.api.v1.KVGrpc;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeyValue;
@@ -9,8 +8,10 @@ import dev.store.api.v1.LeaseGrpc;
 import dev.store.api.v1.LeaseRevokeRequest;
 import dev.store.api.v1.Range;
 import dev.store.api.v1.RangeRequest;
+import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.TxnRequest;
 import dev.store.server.consul.kv.BlockingIndexCache;
+import dev.store.server.consul.kv.KeyListCache;
 import dev.store.server.consul.kv.KvChangeWatch;
 import dev.store.server.consul.model.CompanionKeys;
 import dev.store.server.consul.model.KeyWrites;
@@ -30,7 +31,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
@@ -40,6 +40,7 @@ import tools.jackson.databind.node.ArrayNode;
 public final class SessionRoutes {
 
     private final BlockingIndexCache indexes = new BlockingIndexCache();
+    private final KeyListCache lists = new KeyListCache();
     private final Function<String, CompletableFuture<Void>> examineSessions;
 
     public SessionRoutes(Function<String, CompletableFuture<Void>> examineSessions) {
@@ -53,16 +54,9 @@ public final class SessionRoutes {
                 .as(WorkClass.HEARTBEAT)
                 .put("session/destroy/", SessionDestruction::handle)
                 .as(WorkClass.ADMINISTRATION)
-                .get("session/list", request -> list(request, CompanionKeys.SESSIONS, true, session -> true))
+                .get("session/list", request -> list(request, ""))
                 .get("session/info/", this::info)
-                .get("session/node/", request -> {
-                    String node = request.name("node name");
-                    return list(
-                            request,
-                            CompanionKeys.SESSIONS,
-                            true,
-                            session -> session.node().equalsIgnoreCase(node));
-                });
+                .get("session/node/", request -> list(request, request.name("node name")));
     }
 
     private CompletableFuture<ConsulResponse> create(ConsulRequest request) {
@@ -160,47 +154,75 @@ public final class SessionRoutes {
             PermissionChecks.declarePublic(request.context());
             return ConsulResponse.json(ConsulJson.array()).completed();
         }
-        return list(request, id.key(), false, session -> true);
+        KeySelector key = CompanionKeys.only(id.key());
+        return query(
+                request,
+                new BlockingIndexCache.Selection(request.namespace(), id.key(), false),
+                key,
+                read -> read(request, read, key, ""));
     }
 
-    private CompletableFuture<ConsulResponse> list(
-            ConsulRequest request, ByteString key, boolean all, Predicate<SessionRecord> wanted) {
-        KeySelector keys = all
-                ? CompanionKeys.prefix(key)
-                : KeySelector.newBuilder().setKey(key).build();
-        BlockingIndexCache.Selection selected = new BlockingIndexCache.Selection(request.namespace(), key, all);
-        BlockingQueries.Watch watch = KvChangeWatch.ofSessions(request, indexes, selected, keys);
-        return BlockingQueries.execute(request, watch, (read, known) -> {
-            List<KeyValue> found = new ArrayList<>();
-            long[] revision = {0};
-            RangeRequest storeRequest = RangeRequest.newBuilder()
-                    .setNamespace(request.namespace())
-                    .setRead(read)
-                    .setRange(Range.newBuilder().setKeys(keys))
-                    .build();
-            return request.stream(KVGrpc.getStreamRangeMethod(), storeRequest, chunk -> {
-                        found.addAll(chunk.getEntriesList());
-                        revision[0] = chunk.getHeader().getRevision();
-                    })
-                    .thenCompose(done -> request.backend().visibleSessions(request, found))
-                    .thenApply(visible -> {
-                        ArrayNode list = ConsulJson.array();
-                        for (KeyValue entry : visible) {
-                            SessionId id = SessionId.ofKey(CompanionKeys.SESSIONS, entry.getKey());
-                            SessionRecord session = SessionRecord.parse(id, entry);
-                            if (id != null && session != null && wanted.test(session)) {
-                                list.add(session.json(id, entry));
-                            }
+    /** @param node empty for all nodes */
+    private CompletableFuture<ConsulResponse> list(ConsulRequest request, String node) {
+        KeySelector keys = CompanionKeys.prefix(CompanionKeys.SESSIONS);
+        KeyListCache.Key key = new KeyListCache.Key(request.namespace(), CompanionKeys.SESSIONS, false, node);
+        return query(
+                request,
+                new BlockingIndexCache.Selection(request.namespace(), CompanionKeys.SESSIONS, true),
+                keys,
+                read -> request.backend()
+                        .permissions(request)
+                        .thenCompose(permissions -> permissions.seesAllSessions()
+                                ? lists.list(request, read, key, options -> read(request, options, keys, node))
+                                : read(request, read, keys, node)));
+    }
+
+    private CompletableFuture<ConsulResponse> query(
+            ConsulRequest request,
+            BlockingIndexCache.Selection selected,
+            KeySelector keys,
+            Function<ReadOptions, CompletableFuture<KeyListCache.Listing>> source) {
+        return BlockingQueries.execute(
+                request,
+                KvChangeWatch.ofSessions(request, indexes, selected, keys),
+                (read, known) -> source.apply(read)
+                        .thenApply(found -> found.response().withIndex(indexes.of(selected, found.summary(), known))));
+    }
+
+    private static CompletableFuture<KeyListCache.Listing> read(
+            ConsulRequest request, ReadOptions read, KeySelector keys, String node) {
+        List<KeyValue> found = new ArrayList<>();
+        long[] revision = {0};
+        RangeRequest storeRequest = RangeRequest.newBuilder()
+                .setNamespace(request.namespace())
+                .setRead(read)
+                .setRange(Range.newBuilder().setKeys(keys))
+                .build();
+        return request.stream(KVGrpc.getStreamRangeMethod(), storeRequest, chunk -> {
+                    found.addAll(chunk.getEntriesList());
+                    revision[0] = chunk.getHeader().getRevision();
+                })
+                .thenCompose(done -> request.backend().visibleSessions(request, found))
+                .thenApply(visible -> {
+                    ArrayNode list = ConsulJson.array();
+                    for (KeyValue entry : visible) {
+                        SessionId id = SessionId.ofKey(CompanionKeys.SESSIONS, entry.getKey());
+                        SessionRecord session = SessionRecord.parse(id, entry);
+                        if (id != null
+                                && session != null
+                                && (node.isEmpty() || session.node().equalsIgnoreCase(node))) {
+                            list.add(session.json(id, entry));
                         }
-                        long newest = found.stream()
-                                .mapToLong(KeyValue::getModRevision)
-                                .max()
-                                .orElse(0);
-                        BlockingIndexCache.ReadSummary seen =
-                                new BlockingIndexCache.ReadSummary(revision[0], newest, found.size());
-                        return ConsulResponse.json(list).withIndex(indexes.of(selected, seen, known));
-                    });
-        });
+                    }
+                    long newest = found.stream()
+                            .mapToLong(KeyValue::getModRevision)
+                            .max()
+                            .orElse(0);
+                    return new KeyListCache.Listing(
+                            ConsulResponse.json(list),
+                            new BlockingIndexCache.ReadSummary(revision[0], newest, found.size()),
+                            newest);
+                });
     }
 
     static CompletableFuture<?> revoke(ConsulRequest request, long lease) {

@@ -8,12 +8,20 @@ import dev.store.api.v1.UpdateCheckRequest;
 import dev.store.server.testing.ConsulClient;
 import dev.store.server.testing.ConsulClient.Response;
 import dev.store.server.testing.OneNode;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +39,11 @@ class CachedCatalogTest extends OneNode {
             "health/state/critical",
             "health/state/warning",
             "agent/services",
-            "agent/checks");
+            "agent/checks",
+            "catalog/nodes?near=host-1",
+            "health/service/s1?filter=Service.Port!=80",
+            "health/state/any?filter=Status==warning",
+            "agent/checks?filter=Status==passing");
 
     private ConsulClient consul;
     private String scope;
@@ -50,17 +62,67 @@ class CachedCatalogTest extends OneNode {
         for (int step = 0; step < 60; step++) {
             String change = change(random);
             for (String list : LISTS) {
-                Response cached = consul.get(list + scope);
+                String path = list.contains("?") ? list.replace("?", scope + "&") : list + scope;
+                Response cached = consul.get(path);
                 Response earlier = before.put(list, cached);
                 assertThat(cached.json())
                         .as("%s after %s", list, change)
-                        .isEqualTo(consul.get(list + scope + "&pretty").json());
+                        .isEqualTo(consul.get(path + "&pretty").json());
                 if (earlier != null
                         && !list.startsWith("agent/")
                         && !earlier.body().equals(cached.body())) {
                     assertThat(cached.index()).as("%s after %s", list, change).isGreaterThan(earlier.index());
                 }
             }
+            assertThat(consul.get("health/state/critical" + scope).json())
+                    .as("the critical checks after %s", change)
+                    .isEqualTo(consul.get("health/state/any" + scope + "&filter=Status==critical")
+                            .json());
+        }
+    }
+
+    @Test
+    void theListOfNodesIgnoresTheInstancesOfRegisteredNodes() {
+        register("host-0", "passing");
+        long index = consul.get("catalog/nodes" + scope).index();
+
+        consul.put("catalog/register" + scope, """
+                {"Node": "host-0", "Address": "10.0.0.1", "Service": {"Service": "second"}}""");
+
+        assertThat(consul.get("catalog/services" + scope).body()).contains("second");
+        assertThat(consul.get("catalog/nodes" + scope).index()).isEqualTo(index);
+    }
+
+    @Test
+    void concurrentReadersGetEachWriteThatWasAcknowledgedBeforeThem() {
+        List<CompletableFuture<?>> checks = new ArrayList<>();
+        for (int i = 0; i < 10; i++) {
+            String host = "host-" + i;
+            register(host, "passing");
+            for (int reader = 0; reader < 6; reader++) {
+                checks.add(consul.getAsync("catalog/nodes" + scope)
+                        .thenAccept(nodes -> assertThat(nodes.body()).contains(host)));
+            }
+        }
+        checks.forEach(CompletableFuture::join);
+    }
+
+    @Test
+    void aLongListIsCompressedForAClientThatAcceptsIt() throws Exception {
+        IntStream.range(0, 8).forEach(i -> register("host-" + i, "passing"));
+        String path = "health/state/any" + scope;
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + node().server().clientPort() + "/v1/" + path))
+                .header("Accept-Encoding", "gzip")
+                .build();
+
+        try (HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            HttpResponse<InputStream> response = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
+
+            assertThat(response.headers().firstValue("Content-Encoding")).contains("gzip");
+            assertThat(new GZIPInputStream(response.body()))
+                    .hasContent(consul.get(path).body());
         }
     }
 

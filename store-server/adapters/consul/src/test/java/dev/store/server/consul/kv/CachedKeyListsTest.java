@@ -76,6 +76,41 @@ class CachedKeyListsTest extends OneNode {
     }
 
     @Test
+    void aNewValueRaisesTheIndexOfACachedListOfNames() {
+        Response before = consul.get("kv/" + prefix + "?keys&separator=/");
+
+        consul.put("kv/" + key(1), "2");
+
+        Response after = consul.get("kv/" + prefix + "?keys&separator=/");
+        assertThat(after.body()).isEqualTo(before.body());
+        assertThat(after.index())
+                .isGreaterThan(before.index())
+                .isEqualTo(consul.get("kv/" + key(1)).index());
+    }
+
+    @Test
+    void theCachedListsOfSessionsFollowThemAndTheirNode() {
+        String scope = "?ns=n" + node().revision();
+        List<String> sessions = IntStream.range(0, 40)
+                .mapToObj(_ -> consul.put("session/create" + scope, "{}")
+                        .json()
+                        .get("ID")
+                        .asString())
+                .toList();
+        assertThat(consul.get("session/list" + scope).json()).hasSize(40);
+        assertThat(consul.get("session/node/127.0.0.1" + scope).json()).hasSize(40);
+        assertThat(consul.get("session/node/other" + scope).json()).isEmpty();
+
+        consul.put("session/destroy/" + sessions.getFirst() + scope, "");
+
+        for (String list : List.of("session/list", "session/node/127.0.0.1")) {
+            assertThat(consul.get(list + scope).body())
+                    .doesNotContain(sessions.getFirst())
+                    .contains(sessions.getLast());
+        }
+    }
+
+    @Test
     void theEndOfASessionShowsInACachedList() {
         String session = consul.put("session/create", "{}").json().get("ID").asString();
         consul.put("kv/" + key(1) + "?acquire=" + session, "1");

@@ -4,6 +4,7 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Replica;
 import dev.store.server.kernel.read.Reads;
+import dev.store.server.kernel.records.InitialRevision;
 import java.util.concurrent.Executor;
 
 /**
