@@ -18,6 +18,7 @@ import dev.store.api.v1.SubscriptionsGrpc;
 import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.WatchGrpc;
 import dev.store.api.v1.XdsGrpc;
+import dev.store.api.v1.ZnodesGrpc;
 import dev.store.bench.cluster.LocalCluster;
 import dev.store.harness.Distribution;
 import io.grpc.ServiceDescriptor;
@@ -51,7 +52,8 @@ record StoreApi(List<Target> targets, Target overGrpc, int clients) implements A
             SubscriptionsGrpc.getServiceDescriptor(),
             TrafficGrpc.getServiceDescriptor(),
             WatchGrpc.getServiceDescriptor(),
-            XdsGrpc.getServiceDescriptor());
+            XdsGrpc.getServiceDescriptor(),
+            ZnodesGrpc.getServiceDescriptor());
 
     static Api grpc(Testbed testbed) {
         Target store = grpc(testbed.startStore());
