@@ -55,7 +55,9 @@ public final class LargeHttpResponses {
      * response again.
      */
     public static <T> CompletableFuture<T> gather(ServiceRequestContext request, Supplier<CompletableFuture<T>> read) {
-        return read.get()
+        // The read may need the permit before it has returned a future.
+        return CompletableFuture.completedFuture(read)
+                .thenCompose(Supplier::get)
                 .exceptionallyCompose(failure -> GrpcErrors.unwrap(failure) instanceof NoPermitException
                         ? withPermit(request, read)
                         : failed(request, failure));
