@@ -15,8 +15,8 @@ class BareFleetIT {
     void theBareServerCarriesAFleetAndPushesEachVersionToAllOfIt() {
         FleetOptions options = CommandLine.populateCommand(
                 new FleetOptions(),
-                "--systems=bare",
-                "--phases=start,configuration",
+                "--systems=BARE",
+                "--phases=START,CONFIGURATION",
                 "--applications=20",
                 "--warmup=0",
                 "--seconds=1");
