@@ -159,7 +159,7 @@ public final class SessionRoutes {
                 request,
                 new BlockingIndexCache.Selection(request.namespace(), id.key(), false),
                 key,
-                read -> read(request, read, key, ""));
+                read -> readVisible(request, read, key, ""));
     }
 
     /** @param node empty for all nodes */
@@ -173,8 +173,13 @@ public final class SessionRoutes {
                 read -> request.backend()
                         .permissions(request)
                         .thenCompose(permissions -> permissions.seesAllSessions()
-                                ? lists.list(request, read, key, options -> read(request, options, keys, node))
-                                : read(request, read, keys, node)));
+                                ? lists.list(
+                                        request,
+                                        read,
+                                        key,
+                                        options ->
+                                                read(request, options, keys, node, CompletableFuture::completedFuture))
+                                : readVisible(request, read, keys, node)));
     }
 
     private CompletableFuture<ConsulResponse> query(
@@ -189,8 +194,18 @@ public final class SessionRoutes {
                         .thenApply(found -> found.response().withIndex(indexes.of(selected, found.summary(), known))));
     }
 
-    private static CompletableFuture<KeyListCache.Listing> read(
+    private static CompletableFuture<KeyListCache.Listing> readVisible(
             ConsulRequest request, ReadOptions read, KeySelector keys, String node) {
+        return read(request, read, keys, node, found -> request.backend().visibleSessions(request, found));
+    }
+
+    /** @param select chooses the sessions to show. For a shared list, it must not depend on the caller, whose permissions can change */
+    private static CompletableFuture<KeyListCache.Listing> read(
+            ConsulRequest request,
+            ReadOptions read,
+            KeySelector keys,
+            String node,
+            Function<List<KeyValue>, CompletableFuture<List<KeyValue>>> select) {
         List<KeyValue> found = new ArrayList<>();
         long[] revision = {0};
         RangeRequest storeRequest = RangeRequest.newBuilder()
@@ -202,7 +217,7 @@ public final class SessionRoutes {
                     found.addAll(chunk.getEntriesList());
                     revision[0] = chunk.getHeader().getRevision();
                 })
-                .thenCompose(done -> request.backend().visibleSessions(request, found))
+                .thenCompose(done -> select.apply(found))
                 .thenApply(visible -> {
                     ArrayNode list = ConsulJson.array();
                     for (KeyValue entry : visible) {
