@@ -54,6 +54,7 @@ final class ConfigGrayList extends CallCommand {
                         ConfigGrpc.getListGraysMethod(),
                         ConfigListGraysRequest.newBuilder()
                                 .setNamespace(namespace())
+                                .setReadableOnly(true)
                                 .setRead(read.options())
                                 .setGroup(group == null ? "" : group)
                                 .build())

@@ -70,6 +70,7 @@ final class ConfigList extends CallCommand {
     protected int run(BlockingClient client) throws IOException {
         ConfigListRequest.Builder request = ConfigListRequest.newBuilder()
                 .setNamespace(namespace())
+                .setReadableOnly(true)
                 .setRead(read.options())
                 .setGroup(group == null ? "" : group)
                 .setNamePrefix(prefix)

@@ -46,6 +46,7 @@ final class ConfigSchemaList extends CallCommand {
                         ConfigGrpc.getListSchemasMethod(),
                         ConfigListSchemasRequest.newBuilder()
                                 .setNamespace(namespace())
+                                .setReadableOnly(true)
                                 .setRead(read.options())
                                 .setGroup(group == null ? "" : group)
                                 .build())

@@ -67,6 +67,7 @@ final class ConfigSearch extends CallCommand {
     protected int run(BlockingClient client) throws IOException {
         ConfigSearchRequest.Builder request = ConfigSearchRequest.newBuilder()
                 .setNamespace(namespace())
+                .setReadableOnly(true)
                 .setRead(read.options())
                 .setGroup(group)
                 .setPattern(pattern)

@@ -41,6 +41,7 @@ final class LockList extends CallCommand {
         Listing<LockSummary> locks = listing("locks", COLUMNS);
         ListLocksRequest.Builder request = ListLocksRequest.newBuilder()
                 .setNamespace(namespace())
+                .setReadableOnly(true)
                 .setPrefix(prefix)
                 .setRead(read.options());
         boolean more = true;

@@ -26,7 +26,8 @@ import picocli.CommandLine.Command;
         header = "Show the links, the age of each copy, and the services that fail over.",
         description =
                 "A copy has every write that its source acknowledged more than AGE ago. The exit code is 1 if a copy is"
-                        + " not fresh or paused, a group's home has moved and is not reconciled, a subset that gets calls has no instance, or an evacuation is incomplete.")
+                        + " not fresh or paused, a group's home has moved and is not reconciled, a subset that gets calls has no instance, or an evacuation is incomplete."
+                        + " Without read permission on the cluster, it covers the services and groups that you may read.")
 public final class RegionStatus extends CallCommand {
 
     RegionStatus(Context context) {
@@ -39,7 +40,9 @@ public final class RegionStatus extends CallCommand {
 
     @Override
     protected int run(BlockingClient client) throws IOException {
-        RegionStatusResponse status = query(client);
+        RegionStatusResponse status = client.unary(
+                RegionsGrpc.getStatusMethod(),
+                RegionStatusRequest.newBuilder().setReadableOnly(true).build());
         print(this, status);
         return status.getImportsList().stream()
                                 .flatMap(one -> RegionText.parts(one).stream())
@@ -63,9 +66,7 @@ public final class RegionStatus extends CallCommand {
         context.println(
                 status.getRegion().isEmpty() ? "this cluster has no cluster.region" : "region " + status.getRegion());
         for (RegionLink link : status.getLinksList()) {
-            context.println(Text.escapeControls("link to " + link.getRegion() + ": "
-                    + String.join(",", link.getEndpointsList())
-                    + (link.getCredential().isEmpty() ? ", without TLS" : ", credential " + link.getCredential())));
+            context.println(Text.escapeControls("link to " + link.getRegion() + route(link)));
         }
         Table copies = new Table(5, "FROM", "NAMESPACE", "PART", "STATE", "AGE", "SELECTION");
         RegionText.copies(status)
@@ -115,5 +116,13 @@ public final class RegionStatus extends CallCommand {
                 .filter(subset -> !subset.getTarget().equals(whole))
                 .map(subset -> "," + subset.getSubset() + "=" + subset.getTarget())
                 .collect(Collectors.joining("", whole, ""));
+    }
+
+    /** A caller that may not read the cluster gets only the region of a link. */
+    private static String route(RegionLink link) {
+        return link.getEndpointsCount() == 0
+                ? ""
+                : ": " + String.join(",", link.getEndpointsList())
+                        + (link.getCredential().isEmpty() ? ", without TLS" : ", credential " + link.getCredential());
     }
 }

@@ -46,8 +46,10 @@ final class ServiceList extends CallCommand {
     @Override
     protected int run(BlockingClient client) throws IOException {
         Listing<ServiceSummary> services = listing("services", COLUMNS);
-        ListServicesRequest.Builder request =
-                ListServicesRequest.newBuilder().setNamespace(namespace()).setPrefix(prefix);
+        ListServicesRequest.Builder request = ListServicesRequest.newBuilder()
+                .setNamespace(namespace())
+                .setReadableOnly(true)
+                .setPrefix(prefix);
         read.options().ifPresent(request::setRead);
         boolean more = true;
         while (more) {

@@ -51,6 +51,7 @@ abstract class PolicyList extends CallCommand {
     protected int run(BlockingClient client) throws IOException {
         ConfigListRequest.Builder request = ConfigListRequest.newBuilder()
                 .setNamespace(namespace())
+                .setReadableOnly(true)
                 .setRead(read.options())
                 .setGroup(kind.group());
         Listing<ConfigEntry> policies = listing(kind.plural(), columns());

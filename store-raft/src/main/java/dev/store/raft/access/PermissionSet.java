@@ -133,6 +133,13 @@ public final class PermissionSet {
         return all || grants.stream().anyMatch(grant -> grant.appliesTo(action, kind, namespace));
     }
 
+    /** Whether a permission is granted on at least one of its names. */
+    public boolean allowsPart(RequiredPermission required) {
+        return required.anyOf().stream()
+                .flatMap(action -> allowedNames(action, required.kind(), required.namespace()).stream())
+                .anyMatch(required.names()::overlaps);
+    }
+
     /** The names of a kind in a namespace on which an action is allowed, as disjoint ranges in ascending order. */
     public List<NameRange> allowedNames(AccessAction action, AccessKind kind, String namespace) {
         return all

@@ -18,7 +18,6 @@ import dev.store.api.v1.ConfigSearchRequest;
 import dev.store.api.v1.ConfigSearchResponse;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
-import dev.store.raft.access.PermissionSet;
 import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.ConfigRecord;
@@ -44,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -170,12 +170,13 @@ final class ConfigReads {
         EntryName first = new EntryName(namespace, group, request.getNamePrefix());
         EntryName after = request.hasAfter() ? ConfigRequests.entry(caller.namespace(), request.getAfter()) : null;
         ConfigRequests.notNegative("revision", request.getRevision());
+        Predicate<EntryName> listed = ConfigPermissions.listed(context.authorizer(), caller, request.getReadableOnly());
         if (request.getRevision() != 0 || request.getWithContent() || request.getDeleted()) {
             ReadOptions.Builder read = request.getRead().toBuilder();
             read.setAtLeastRevision(Math.max(read.getAtLeastRevision(), request.getRevision()));
             return bulk.read(read.build(), view -> {
                 ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view, request.getRevision());
-                StoredPage page = new StoredPage(request, first, after, limit);
+                StoredPage page = new StoredPage(request, first, after, limit, listed);
                 return page.read(stored)
                         .setHeader(context.headers().at(stored.revision()))
                         .build();
@@ -194,7 +195,7 @@ final class ConfigReads {
                     if (!within(state.name(), first)) {
                         break;
                     }
-                    if (wanted(state, request)) {
+                    if (wanted(state, request) && listed.test(state.name())) {
                         if (response.getEntriesCount() == limit || bytes >= Limits.RESULT_BYTES) {
                             response.setMore(true);
                             break;
@@ -234,13 +235,11 @@ final class ConfigReads {
         return bulk.compute(ReadPool::searches, caller, request.getRead(), view -> {
             ContentSearch search = new ContentSearch(request, System::nanoTime);
             ConfigKeyspaceReader stored = new ConfigKeyspaceReader(view);
-            PermissionSet permissions = context.authorizer().permissions(caller);
             return search
                     .run(
                             stored,
                             namespace,
-                            name -> !request.getReadableOnly()
-                                    || permissions.allows(ConfigPermissions.readPermission(name)))
+                            ConfigPermissions.listed(context.authorizer(), caller, request.getReadableOnly()))
                     .toBuilder()
                     .setHeader(context.headers().at(stored.revision()))
                     .build();

@@ -38,6 +38,7 @@ import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 
 /** The {@code store.v1.Config} service: validates requests and dispatches them. */
 final class ConfigService implements BindableService {
@@ -93,13 +94,15 @@ final class ConfigService implements BindableService {
                 .unary(ConfigGrpc.getDiffMethod(), ConfigPermissions.read(request -> request.getKey()), reads::diff)
                 .unary(
                         ConfigGrpc.getListSchemasMethod(),
-                        ConfigPermissions.readGroup(request -> request.getGroup()),
+                        ConfigPermissions.readGroup(
+                                ConfigListSchemasRequest::getGroup, ConfigListSchemasRequest::getReadableOnly),
                         this::listSchemas)
                 .unary(ConfigGrpc.getListReleasesMethod(), ConfigPermissions.readsSome(), releases::list)
                 .unary(ConfigGrpc.getGetReleaseMethod(), ConfigPermissions.readsSome(), releases::get)
                 .unary(
                         ConfigGrpc.getListGraysMethod(),
-                        ConfigPermissions.readGroup(request -> request.getGroup()),
+                        ConfigPermissions.readGroup(
+                                ConfigListGraysRequest::getGroup, ConfigListGraysRequest::getReadableOnly),
                         this::listGrays)
                 .bound();
     }
@@ -125,10 +128,13 @@ final class ConfigService implements BindableService {
         String group = ConfigRequests.groupFilter(request.getGroup());
         Requests.read(request.getRead());
         return context.records().fresh(request.getRead()).thenApply(revision -> {
+            Predicate<EntryName> listed =
+                    ConfigPermissions.listed(context.authorizer(), caller, request.getReadableOnly());
             List<ConfigSchema> schemas =
                     context.view().schemasFrom(new EntryName(namespace, group, "")).entrySet().stream()
                             .takeWhile(next -> next.getKey().namespace().equals(namespace)
                                     && (group.isEmpty() || next.getKey().group().equals(group)))
+                            .filter(next -> listed.test(next.getKey()))
                             .map(next -> next.getValue().toProto())
                             .toList();
             if (schemas.stream().mapToLong(ConfigSchema::getSerializedSize).sum() > Limits.RESULT_BYTES) {
@@ -168,10 +174,11 @@ final class ConfigService implements BindableService {
     private CompletableFuture<ConfigListGraysResponse> listGrays(Caller caller, ConfigListGraysRequest request) {
         EntryName from = new EntryName(caller.namespace(), ConfigRequests.groupFilter(request.getGroup()), "");
         Requests.read(request.getRead());
-        return context.records().fresh(request.getRead()).thenApply(revision -> listGrays(from, revision));
+        Predicate<EntryName> listed = ConfigPermissions.listed(context.authorizer(), caller, request.getReadableOnly());
+        return context.records().fresh(request.getRead()).thenApply(revision -> listGrays(from, listed, revision));
     }
 
-    private ConfigListGraysResponse listGrays(EntryName from, long revision) {
+    private ConfigListGraysResponse listGrays(EntryName from, Predicate<EntryName> listed, long revision) {
         ConfigListGraysResponse.Builder response =
                 ConfigListGraysResponse.newBuilder().setHeader(context.headers().at(revision));
         for (EntryState state : context.view().entriesAfter(from, true).values()) {
@@ -179,7 +186,7 @@ final class ConfigService implements BindableService {
                     || !(from.group().isEmpty() || state.name().group().equals(from.group()))) {
                 break;
             }
-            state.canaryRelease().ifPresent(response::addGrays);
+            state.canaryRelease().filter(_ -> listed.test(state.name())).ifPresent(response::addGrays);
         }
         return response.build();
     }

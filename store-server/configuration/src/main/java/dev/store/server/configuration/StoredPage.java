@@ -7,6 +7,7 @@ import dev.store.api.v1.ConfigListResponse;
 import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.names.EntryName;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a page of entries from the keyspace. It serves lists at a past revision, with content or with deleted entries. */
@@ -15,9 +16,16 @@ final class StoredPage {
     private final EntryName first;
     private final @Nullable EntryName after;
     private final int limit;
+    private final Predicate<EntryName> listed;
     private int bytes;
 
-    StoredPage(ConfigListRequest request, EntryName first, @Nullable EntryName after, int limit) {
+    StoredPage(
+            ConfigListRequest request,
+            EntryName first,
+            @Nullable EntryName after,
+            int limit,
+            Predicate<EntryName> listed) {
+        this.listed = listed;
         this.request = request;
         this.first = first;
         this.after = after;
@@ -37,7 +45,7 @@ final class StoredPage {
     /** Adds an entry if it matches the request. Returns false if the page is full. */
     private boolean add(
             ConfigListResponse.Builder page, ConfigKeyspaceReader stored, EntryName name, ConfigRecord record) {
-        if (record.getNewestVersion() == 0 || (record.getDeleted() && !request.getDeleted())) {
+        if (record.getNewestVersion() == 0 || (record.getDeleted() && !request.getDeleted()) || !listed.test(name)) {
             return true;
         }
         ConfigEntry entry = stored.version(name, record.getNewestVersion());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ChangeRoleRequest;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigEntry;
@@ -12,12 +13,25 @@ import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ConfigKey;
+import dev.store.api.v1.ConfigListGraysRequest;
+import dev.store.api.v1.ConfigListRequest;
+import dev.store.api.v1.ConfigListResponse;
+import dev.store.api.v1.ConfigListSchemasRequest;
 import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigSchema;
 import dev.store.api.v1.ConfigSearchRequest;
+import dev.store.api.v1.ConfigSetSchemaRequest;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigValidateRequest;
 import dev.store.api.v1.Instance;
+import dev.store.api.v1.LeaseGrantRequest;
+import dev.store.api.v1.LeaseGrpc;
+import dev.store.api.v1.ListLocksRequest;
+import dev.store.api.v1.ListLocksResponse;
 import dev.store.api.v1.ListServicesRequest;
+import dev.store.api.v1.LockRequest;
+import dev.store.api.v1.LockSummary;
+import dev.store.api.v1.LocksGrpc;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.WatchServicesRequest;
@@ -90,6 +104,81 @@ class TeamViewTest extends OneSecuredNode {
                         .toString())
                 .contains(name())
                 .doesNotContain("other");
+    }
+
+    @Test
+    void filteredListsArePagedAndAreDeniedWhereNothingIsReadable() {
+        for (String name : List.of("1-other", name() + "1", name() + "2", "zzz-other")) {
+            config(administrator())
+                    .publish(ConfigPublishRequest.newBuilder()
+                            .addDrafts(draft(name))
+                            .build());
+            config(administrator())
+                    .startGray(ConfigStartGrayRequest.newBuilder()
+                            .setDraft(draft(name).setContent(ByteString.copyFromUtf8("canary")))
+                            .setRule(ConfigGrayRule.newBuilder().setPercent(5))
+                            .build());
+            config(administrator())
+                    .setSchema(ConfigSetSchemaRequest.newBuilder()
+                            .setGroup("g")
+                            .setName(name + ".json")
+                            .setSchema(ByteString.copyFromUtf8("{}"))
+                            .build());
+        }
+        for (boolean stored : List.of(false, true)) {
+            var list = ConfigListRequest.newBuilder().setWithContent(stored).setLimit(1);
+            assertRefused(ErrorCode.PERMISSION_DENIED, () -> config(token).list(list.build()));
+            ConfigListResponse first =
+                    config(token).list(list.setReadableOnly(true).build());
+            ConfigListResponse last = config(token)
+                    .list(list.setAfter(first.getEntries(0).getKey()).build());
+            assertThat(List.of(first, last))
+                    .extracting(page -> page.getEntries(0).getKey().getName() + " " + page.getMore())
+                    .containsExactly(name() + "1 true", name() + "2 false");
+            assertRefused(
+                    ErrorCode.PERMISSION_DENIED,
+                    () -> config(token).list(list.setGroup("h").build()));
+        }
+        assertThat(config(token)
+                        .listGrays(ConfigListGraysRequest.newBuilder()
+                                .setReadableOnly(true)
+                                .build())
+                        .getGraysList())
+                .extracting(gray -> gray.getKey().getName())
+                .containsExactly(name() + "1", name() + "2");
+        assertThat(config(token)
+                        .listSchemas(ConfigListSchemasRequest.newBuilder()
+                                .setReadableOnly(true)
+                                .build())
+                        .getSchemasList())
+                .extracting(ConfigSchema::getName)
+                .containsExactly(name() + "1.json", name() + "2.json");
+    }
+
+    @Test
+    void filteredListOfLocksHasOnlyReadableOnes() {
+        var locks = as(token, LocksGrpc.newBlockingStub(node().channel()));
+        var list =
+                ListLocksRequest.newBuilder().setReadableOnly(true).setLimit(1).build();
+        assertRefused(ErrorCode.PERMISSION_DENIED, () -> locks.listLocks(list));
+        access().changeRole(ChangeRoleRequest.newBuilder()
+                .setName(name())
+                .addAddGrants(keys(name()).toBuilder().setKind(AccessKind.ACCESS_KIND_LOCKS))
+                .build());
+        long lease = as(administrator(), LeaseGrpc.newBlockingStub(node().channel()))
+                .grant(LeaseGrantRequest.newBuilder().setTtlMs(60_000).build())
+                .getLeaseId();
+        for (String name : List.of("0-other", name(), "zz-other")) {
+            as(administrator(), LocksGrpc.newBlockingStub(node().channel()))
+                    .lock(LockRequest.newBuilder()
+                            .setName(name)
+                            .setOwner("o")
+                            .setLeaseId(lease)
+                            .build());
+        }
+        ListLocksResponse page = locks.listLocks(list);
+        assertThat(page.getLocksList()).extracting(LockSummary::getName).containsExactly(name());
+        assertThat(page.getMore()).isFalse();
     }
 
     @Test

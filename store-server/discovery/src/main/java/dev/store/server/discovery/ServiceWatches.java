@@ -8,6 +8,7 @@ import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.WatchServicesRequest;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.discovery.regions.RegionView;
@@ -44,10 +45,17 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServiceWatches extends WatchRegistry<ServiceWatches.WatchKey, ServiceWatch>
         implements ServiceDirectory.ChangeListener {
-    static final MethodPermission<WatchServicesRequest> PERMISSION = MethodPermission.readOrFilter(
-            AccessKind.ACCESS_KIND_SERVICES,
-            request -> request.getReadableOnly() && !request.hasService(),
-            request -> request.hasService() ? NameRange.of(request.getService()) : NameRange.ALL);
+    static final MethodPermission<WatchServicesRequest> PERMISSION =
+            MethodPermission.reads((permissions, caller, request) -> {
+                if (request.getReadableOnly() && !request.hasService()) {
+                    // An application that may only register keeps its watch of the names, which is empty.
+                    permissions.requireSome(AccessKind.ACCESS_KIND_SERVICES, caller.namespace());
+                } else {
+                    NameRange names = request.hasService() ? NameRange.of(request.getService()) : NameRange.ALL;
+                    permissions.require(
+                            RequiredPermission.read(AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), names));
+                }
+            });
 
     private static final int HOLD_FROM_WATCHERS = 10;
     private static final Duration HOLD_PER_WATCHER = Duration.ofNanos(250_000);

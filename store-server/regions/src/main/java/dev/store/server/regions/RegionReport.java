@@ -1,7 +1,6 @@
 package dev.store.server.regions;
 
 import com.google.common.collect.Sets;
-import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.CopyStatus;
 import dev.store.api.v1.CopyingRegion;
 import dev.store.api.v1.FailoverStatus;
@@ -12,12 +11,9 @@ import dev.store.api.v1.RegionStatusResponse;
 import dev.store.api.v1.ServiceSummary;
 import dev.store.raft.Caller;
 import dev.store.raft.ReplicaInfo;
-import dev.store.raft.access.PermissionSet;
-import dev.store.raft.access.RequiredPermission;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.discovery.regions.FailoverTargets;
 import dev.store.server.discovery.regions.ImportId;
-import dev.store.server.discovery.regions.RegionNames;
 import dev.store.server.discovery.view.FailoverRoute;
 import dev.store.server.discovery.view.ServiceView;
 import dev.store.server.discovery.view.ServiceViewDirectory;
@@ -29,7 +25,6 @@ import dev.store.server.peer.v1.NoteCopiesResponse;
 import dev.store.server.peer.v1.RegionPeerGrpc;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -39,8 +34,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
+import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
 /** Reports the links, the imports and the failovers. Only the leader knows the age of the copies exactly. */
@@ -48,7 +42,6 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
 
     private static final int MAX_FAILOVERS = 1_000;
     private static final long LEADER_TIMEOUT_SECONDS = 2;
-    private static final String HIDDEN = "(you may not read the details)";
 
     private final RegionContext context;
     private final ServiceView view;
@@ -78,7 +71,19 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
                                         .withDeadlineAfter(LEADER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                                         .leaderStatus(request))
                                 .exceptionallyCompose(failure -> here());
-        return status.thenApply(full -> visible(caller, full));
+        return status.thenCompose(full -> {
+            VisibleStatus visible =
+                    new VisibleStatus(context.server().authorizer().permissions(caller));
+            if (visible.seesCluster()) {
+                return CompletableFuture.completedFuture(visible.withoutDetails(full));
+            }
+            // The leader's list of failovers is cut off, and its count covers all teams.
+            return context.server().reads().pool().submit(() -> {
+                RegionStatusResponse.Builder own = visible.ownPart(full);
+                addFailovers(own, visible::readsService);
+                return visible.withoutDetails(own.build());
+            });
+        });
     }
 
     @Override
@@ -109,17 +114,20 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
                             .addAllCopyingRegions(copying.all())
                             .addAllHomeProblems(homeProblems());
                     context.regions().links().values().forEach(link -> status.addLinks(link.value()));
-                    addFailovers(status);
+                    addFailovers(status, (_, _) -> true);
                     return status.build();
                 }));
     }
 
-    private void addFailovers(RegionStatusResponse.Builder status) {
+    private void addFailovers(RegionStatusResponse.Builder status, BiPredicate<String, String> listed) {
         FailoverTargets targets = new FailoverTargets(context.regions(), services);
         List<FailoverStatus> all = new ArrayList<>();
         for (String namespace : new TreeSet<>(services.namespaces())) {
             for (FailoverRoute route : view.routes(namespace)) {
                 ServiceSummary service = route.local();
+                if (!listed.test(namespace, service.getService())) {
+                    continue;
+                }
                 FailoverStatus.Builder one = FailoverStatus.newBuilder()
                         .setNamespace(namespace)
                         .setService(service.getService())
@@ -134,7 +142,10 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
             }
             if (status.getEvacuated()) {
                 status.setWithoutFailover(status.getWithoutFailover()
-                        + Sets.difference(services.populated(namespace), services.withFailover(namespace))
+                        + Sets.filter(
+                                        Sets.difference(
+                                                services.populated(namespace), services.withFailover(namespace)),
+                                        service -> listed.test(namespace, service))
                                 .size());
             }
         }
@@ -148,50 +159,6 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
 
     private Stream<FailoverRoute> routes() {
         return view.namespaces().stream().flatMap(namespace -> view.routes(namespace).stream());
-    }
-
-    /** The reason for which a group is held can name and quote its entries, and those of other groups that use them. */
-    private RegionStatusResponse visible(Caller caller, RegionStatusResponse full) {
-        PermissionSet permissions = context.server().authorizer().permissions(caller);
-        RegionStatusResponse.Builder status = full.toBuilder();
-        Predicate<String> hidden = namespace -> !permissions.allows(
-                RequiredPermission.read(AccessKind.ACCESS_KIND_CONFIGURATION, namespace, RegionNames.range("*")));
-        List<RegionImport.Builder> copies = new ArrayList<>(status.getImportsBuilderList());
-        status.getCopyingRegionsBuilderList().forEach(region -> copies.addAll(region.getImportsBuilderList()));
-        for (RegionImport.Builder one : copies) {
-            if (one.hasConfiguration() && hidden.test(one.getNamespace())) {
-                CopyStatus.Builder copy = one.getConfigurationBuilder();
-                List<String> kept = copy.getKeptCount() == 0 ? List.of() : List.of(HIDDEN);
-                copy.setError(copy.getError().isEmpty() ? "" : HIDDEN)
-                        .clearKept()
-                        .addAllKept(kept);
-            }
-        }
-        status.getFailoversBuilderList().stream()
-                .filter(one -> !permissions.allows(RequiredPermission.read(
-                        AccessKind.ACCESS_KIND_SERVICES, one.getNamespace(), RegionNames.range(one.getService()))))
-                .forEach(RegionReport::hideNames);
-        return status.build();
-    }
-
-    /** The service stays in the list, so that an evacuation that has not moved it does not look complete. */
-    private static void hideNames(FailoverStatus.Builder one) {
-        UnaryOperator<String> shown = target -> RegionNames.standby(target) == null ? target : "a standby";
-        List<String> targets = one.getTargetsList().stream().map(shown).toList();
-        List<String> problems = one.getProblemsCount() == 0 ? List.of() : List.of(HIDDEN);
-        one.setService("(hidden)")
-                .clearTargets()
-                .addAllTargets(targets)
-                .clearProblems()
-                .addAllProblems(problems);
-        List<String> unserved = Collections.nCopies(one.getUnservedSubsetsCount(), "(hidden)");
-        one.clearUnservedSubsets().addAllUnservedSubsets(unserved);
-        if (one.hasActive()) {
-            one.getActiveBuilder()
-                    .setTarget(shown.apply(one.getActive().getTarget()))
-                    .clearSubsets()
-                    .clearReason();
-        }
     }
 
     boolean isUsed() {

@@ -96,10 +96,7 @@ public final class RegionsModule implements ServerModule {
         MethodPermission<Message> manage =
                 MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_MANAGE);
         return new ServiceMethods(RegionsGrpc.getServiceDescriptor(), Caller.STORE, WorkClass.ADMINISTRATION)
-                .unary(
-                        RegionsGrpc.getStatusMethod(),
-                        MethodPermission.of(AccessKind.ACCESS_KIND_CLUSTER, AccessAction.ACCESS_ACTION_READ),
-                        status::status)
+                .unary(RegionsGrpc.getStatusMethod(), VisibleStatus.PERMISSION, status::status)
                 .unary(RegionsGrpc.getSetLinkMethod(), manage, blocking(links::set))
                 .unary(RegionsGrpc.getRemoveLinkMethod(), manage, blocking(links::remove))
                 .unary(RegionsGrpc.getEvacuateMethod(), manage, blocking(links::evacuate))

@@ -25,12 +25,16 @@ import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigSubscribeRequest;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.api.v1.ConfigValidateRequest;
+import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.configuration.model.names.EntryName;
+import dev.store.server.kernel.auth.Authorizer;
 import dev.store.server.kernel.auth.MethodPermission;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -105,8 +109,8 @@ public final class ConfigPermissions {
                 }
             });
 
-    public static final MethodPermission<ConfigListRequest> LIST =
-            MethodPermission.read(KIND, request -> group(request.getGroup(), request.getNamePrefix()));
+    public static final MethodPermission<ConfigListRequest> LIST = MethodPermission.readOrFilter(
+            KIND, ConfigListRequest::getReadableOnly, request -> group(request.getGroup(), request.getNamePrefix()));
 
     public static final MethodPermission<ConfigStartGrayRequest> START_GRAY = MethodPermission.write(
             KIND, request -> entry(request.hasDraft() ? request.getDraft().getKey() : request.getKey()));
@@ -127,8 +131,8 @@ public final class ConfigPermissions {
     public static final MethodPermission<ConfigPurgeRequest> PURGE =
             MethodPermission.manage(KIND, request -> entry(request.getKey()));
 
-    public static final MethodPermission<ConfigSearchRequest> SEARCH = MethodPermission.readOrFilter(
-            KIND, ConfigSearchRequest::getReadableOnly, request -> group(request.getGroup(), ""));
+    public static final MethodPermission<ConfigSearchRequest> SEARCH =
+            readGroup(ConfigSearchRequest::getGroup, ConfigSearchRequest::getReadableOnly);
 
     private ConfigPermissions() {}
 
@@ -167,9 +171,15 @@ public final class ConfigPermissions {
         return new RequiredPermission(List.of(action), KIND, target.namespace(), names);
     }
 
-    /** Requires read permission on a group, or on all groups if the group is empty. */
-    public static <Q> MethodPermission<Q> readGroup(Function<Q, String> group) {
-        return MethodPermission.read(KIND, request -> group(group.apply(request), ""));
+    /** Requires read permission on a group, or on all groups if it is empty. A part is enough for a filtered list. */
+    public static <Q> MethodPermission<Q> readGroup(Function<Q, String> group, Predicate<Q> readableOnly) {
+        return MethodPermission.readOrFilter(KIND, readableOnly, request -> group(group.apply(request), ""));
+    }
+
+    /** The entries that a list shows. Unless it is filtered, the method's rule has checked all of them. */
+    public static Predicate<EntryName> listed(Authorizer authorizer, Caller caller, boolean readableOnly) {
+        PermissionSet permissions = authorizer.permissions(caller);
+        return name -> !readableOnly || permissions.allows(readPermission(name));
     }
 
     /** Requires write permission on one entry. */

@@ -134,14 +134,18 @@ public record MethodPermission<Q>(
                 permissions.require(RequiredPermission.read(kind, caller.namespace(), names.apply(request))));
     }
 
-    /** Like {@link #read}, but a request can ask the service to leave out the names that the caller may not read. */
+    /**
+     * Like {@link #read}, but a request can ask the service to leave out the names that the caller may not read. It must ask,
+     * so that a program that exports, compares or prunes never takes a part of a list for the whole.
+     */
     public static <Q> MethodPermission<Q> readOrFilter(
             AccessKind kind, Predicate<? super Q> filters, Function<? super Q, NameRange> names) {
         return reads((permissions, caller, request) -> {
-            if (filters.test(request)) {
-                permissions.requireSome(kind, caller.namespace());
+            RequiredPermission whole = RequiredPermission.read(kind, caller.namespace(), names.apply(request));
+            if (filters.test(request) && permissions.allowsPart(whole)) {
+                permissions.requireAny();
             } else {
-                permissions.require(RequiredPermission.read(kind, caller.namespace(), names.apply(request)));
+                permissions.require(whole);
             }
         });
     }

@@ -41,7 +41,7 @@ public final class LockModule implements ServerModule {
                 BarrierReaper.INTERVAL,
                 "abandoned barriers",
                 new BarrierReaper(barriers, serverContext.records())::sweep);
-        ports.grpc().add(new LockService(context, observers, serverContext.quotas()));
+        ports.grpc().add(new LockService(context, observers, serverContext.quotas(), serverContext.authorizer()));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.store.server.keys.locks;
 
+import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.DescribeLockRequest;
 import dev.store.api.v1.DescribeLockResponse;
 import dev.store.api.v1.ListLocksRequest;
@@ -9,9 +10,13 @@ import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.VerifyLockRequest;
 import dev.store.api.v1.VerifyLockResponse;
 import dev.store.raft.Caller;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.LockQueue;
 import dev.store.raft.keyspace.request.LockGuards;
+import dev.store.server.kernel.auth.Authorizer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +24,10 @@ import java.util.concurrent.CompletableFuture;
 /** Serves the read-only lock requests: verify, describe and list. */
 final class LockReads {
     private final LockContext context;
+    private final Authorizer authorizer;
 
-    LockReads(LockContext context) {
+    LockReads(LockContext context, Authorizer authorizer) {
+        this.authorizer = authorizer;
         this.context = context;
     }
 
@@ -65,10 +72,14 @@ final class LockReads {
         }
         int limit = LockRequests.limit(request.getLimit());
         return context.records().fresh(request.getRead()).thenApply(revision -> {
+            PermissionSet permissions = authorizer.permissions(caller);
             List<LockSummary> found = context.queues()
                     .list(
                             new LockId(caller.namespace(), request.getAfter()),
                             request.getPrefix(),
+                            name -> !request.getReadableOnly()
+                                    || permissions.allows(RequiredPermission.read(
+                                            AccessKind.ACCESS_KIND_LOCKS, caller.namespace(), NameRange.of(name))),
                             limit + 1,
                             LockReads::summary);
             return ListLocksResponse.newBuilder()

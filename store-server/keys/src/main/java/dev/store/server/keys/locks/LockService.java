@@ -8,6 +8,7 @@ import dev.store.api.v1.EnterBarrierRequest;
 import dev.store.api.v1.EnterBarrierResponse;
 import dev.store.api.v1.LeaveBarrierRequest;
 import dev.store.api.v1.LeaveBarrierResponse;
+import dev.store.api.v1.ListLocksRequest;
 import dev.store.api.v1.LockRequest;
 import dev.store.api.v1.LockResponse;
 import dev.store.api.v1.LocksGrpc;
@@ -17,6 +18,7 @@ import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.kernel.admission.WorkClass;
+import dev.store.server.kernel.auth.Authorizer;
 import dev.store.server.kernel.auth.MethodPermission;
 import dev.store.server.kernel.grpc.ServiceMethods;
 import dev.store.server.kernel.quota.Quotas;
@@ -34,11 +36,11 @@ final class LockService implements BindableService {
     private final LockHolderCalls holds;
     private final LatchCalls latches;
 
-    LockService(LockContext context, ObserveStreams observers, Quotas quotas) {
+    LockService(LockContext context, ObserveStreams observers, Quotas quotas, Authorizer authorizer) {
         this.quotas = quotas;
         this.context = context;
         this.observers = observers;
-        this.reads = new LockReads(context);
+        this.reads = new LockReads(context, authorizer);
         this.holds = new LockHolderCalls(context, reads);
         this.latches = new LatchCalls(context);
     }
@@ -59,8 +61,10 @@ final class LockService implements BindableService {
                 .unary(LocksGrpc.getDescribeLockMethod(), read(request -> request.getName()), reads::describe)
                 .unary(
                         LocksGrpc.getListLocksMethod(),
-                        MethodPermission.read(
-                                AccessKind.ACCESS_KIND_LOCKS, request -> NameRange.prefix(request.getPrefixBytes())),
+                        MethodPermission.readOrFilter(
+                                AccessKind.ACCESS_KIND_LOCKS,
+                                ListLocksRequest::getReadableOnly,
+                                request -> NameRange.prefix(request.getPrefixBytes())),
                         reads::list)
                 .serve(LocksGrpc.getEnterBarrierMethod(), write(request -> request.getName()), this::enterBarrier)
                 .as(WorkClass.SUBSCRIPTION)

@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -265,7 +266,12 @@ final class QueueView implements RecordView {
      * Evaluates a function on the locks of a namespace whose names follow {@code after} and start with a prefix, in
      * name order.
      */
-    <T> List<T> list(LockId after, String prefix, int limit, java.util.function.BiFunction<LockId, WaitQueue, T> read) {
+    <T> List<T> list(
+            LockId after,
+            String prefix,
+            Predicate<String> listed,
+            int limit,
+            java.util.function.BiFunction<LockId, WaitQueue, T> read) {
         synchronized (monitor) {
             List<T> found = new ArrayList<>();
             LockId from = after.name().compareTo(prefix) < 0 ? new LockId(after.namespace(), prefix) : after;
@@ -277,7 +283,9 @@ final class QueueView implements RecordView {
                         || found.size() == limit) {
                     break;
                 }
-                found.add(read.apply(id, entry.getValue()));
+                if (listed.test(id.name())) {
+                    found.add(read.apply(id, entry.getValue()));
+                }
             }
             return found;
         }
