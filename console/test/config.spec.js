@@ -251,7 +251,9 @@ test("a reader of one prefix finds hostile text as text, and is offered no chang
         `#/config?ns=${namespace}&entry=shop/${encodeURIComponent(HOSTILE)}`,
     );
     await expect(page.getByRole("heading", { level: 1 })).toHaveText(HOSTILE);
-    await expect(main.getByRole("alert")).toContainText("expected");
+    await expect(main.getByRole("alert")).toContainText(
+        "You may not do this. Ask an administrator for a role with read",
+    );
 });
 
 test("the largest content keeps its byte order mark, CRLF and control characters through an edit", async ({

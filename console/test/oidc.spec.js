@@ -194,7 +194,7 @@ test("two tabs renew one login, and an edit survives its end", async ({ page, co
         );
     });
     await button(page, "Review and publish").click();
-    await expect(dialog(page)).toContainText("the login has expired or was revoked");
+    await expect(dialog(page)).toContainText("login has expired or was revoked");
     await expect(button(page, "Sign in with corp")).toBeVisible();
     await shot(page, "expired");
     const [popup] = await Promise.all([context.waitForEvent("page"), button(page, "Sign in with corp").click()]);
@@ -211,12 +211,12 @@ test("the console says why a sign-in failed", async ({ page }) => {
 
     provider.down = true;
     await button(page, "Sign in with corp").click();
-    await expect(alert).toContainText("identity provider corp is not available");
+    await expect(alert).toContainText("Identity provider corp is not available");
     provider.down = false;
 
     await button(page, "Sign in with corp").click();
     await button(page, "Deny").click();
-    await expect(alert).toContainText("identity provider corp denied access");
+    await expect(alert).toContainText("Identity provider corp denied access");
     await shot(page, "denied");
 
     await button(page, "Sign in with outdated").click();

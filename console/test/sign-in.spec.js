@@ -52,7 +52,7 @@ test("a user signs in by password, keeps an edit through an expired login, and s
         { times: 1 },
     );
     await button(page, "Publish").click();
-    await expect(dialog).toContainText("Your login has expired");
+    await expect(dialog).toContainText("The token is unknown, or has been revoked. Sign in again");
     await enterPassword(page, PASSWORD);
     await expect(page.locator(".facts")).toContainText("a greeting");
     const { entry } = await call("config/get", { namespace, key });

@@ -5,8 +5,8 @@ import { EventParser } from "./sse.js";
 const BASE = new URL("../../api/v1/", import.meta.url);
 const TOKEN_KEY = `store.token ${BASE.pathname}`;
 const TIMEOUT_MS = 30_000;
-/** The node sends a heartbeat on an idle stream every 15 s. A stream that misses three has lost its connection. */
-const STREAM_IDLE_MS = 45_000;
+/** The node sends a heartbeat on an idle stream every 15 s. A stream that misses one is frozen. */
+const STREAM_IDLE_MS = 20_000;
 
 /** The reads that a node can also serve from its own state. */
 const LOCAL_READS =
@@ -48,6 +48,9 @@ export const userChanges = new Signal(0);
 /** True from the moment that the node rejects the token until the user has signed in again. */
 export const expired = new Signal(false);
 
+/** @type {ApiError | undefined} why the node last rejected the token */
+export let rejection;
+
 /** Tries to replace a token that the node has rejected, without asking the user. */
 let renewToken = async () => {};
 
@@ -56,7 +59,7 @@ export function setTokenRenewal(renew) {
     renewToken = renew;
 }
 
-/** A failed call. `reason` is a code of docs/reference/errors.md, or UNREACHABLE if the node did not respond. */
+/** A failed call. `reason` is a code of docs/reference/errors.md, UNREACHABLE if the node did not respond, or FROZEN. */
 export class ApiError extends Error {
     /** @param {{code: string, reason: string, message: string, metadata?: Record<string, string>}} error */
     constructor({ code, reason, message, metadata }) {
@@ -110,30 +113,35 @@ export async function call(method, request, options = {}) {
 }
 
 /**
- * Calls a streaming method, and yields its responses with the id from which the stream can be resumed.
+ * Calls a streaming method, and yields its responses.
  * @template {Method} M
  * @param {M} method
  * @param {ApiRequest<M>} request
- * @param {{signal: AbortSignal, lastEventId?: string}} options
- * @returns {AsyncGenerator<{id: string | undefined, message: ApiResponse<M>}>}
+ * @param {AbortSignal} signal
+ * @returns {AsyncGenerator<ApiResponse<M>>}
  */
-export async function* stream(method, request, { signal, lastEventId }) {
-    const headers = { accept: "text/event-stream", ...(lastEventId ? { "last-event-id": lastEventId } : {}) };
-    const response = await send(method, request, { signal }, headers);
+export async function* stream(method, request, signal) {
+    const response = await send(method, request, { signal }, { accept: "text/event-stream" });
     const reader = /** @type {ReadableStream} */ (response.body).pipeThrough(new TextDecoderStream()).getReader();
     const parser = new EventParser();
     try {
         for (;;) {
-            const idle = setTimeout(() => reader.cancel(), STREAM_IDLE_MS);
+            let frozen = false;
+            const idle = setTimeout(() => {
+                frozen = true;
+                void reader.cancel();
+            }, STREAM_IDLE_MS);
             const { value, done } = await reader
                 .read()
                 .catch((failure) => unreachable(failure, signal))
                 .finally(() => clearTimeout(idle));
+            if (frozen)
+                throw new ApiError({ code: "UNAVAILABLE", reason: "FROZEN", message: "The node has stopped sending." });
             if (done) return;
             for (const event of parser.push(value)) {
                 signal.throwIfAborted();
                 if (event.type === "error") throw new ApiError(JSON.parse(event.data).error);
-                yield { id: event.id, message: JSON.parse(event.data) };
+                yield JSON.parse(event.data);
             }
         }
     } finally {
@@ -185,7 +193,7 @@ async function send(method, request, options, headers) {
             mayRenew = false;
             await renewToken();
         }
-        if (bearer === token.value) await signedInAgain();
+        if (bearer === token.value) await signedInAgain(error);
     }
     const message = "Nothing was changed, because you signed in as another user. Try again.";
     throw new ApiError({ code: "CANCELLED", reason: "CANCELED", message });
@@ -243,8 +251,12 @@ async function fetchHead(url, signal, init) {
     }
 }
 
-/** @returns {Promise<void>} */
-function signedInAgain() {
+/**
+ * @param {ApiError} error
+ * @returns {Promise<void>}
+ */
+function signedInAgain(error) {
+    rejection = error;
     expired.value = true;
     return new Promise((resolve) => {
         const unsubscribe = expired.subscribe(() => {

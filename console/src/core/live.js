@@ -81,13 +81,14 @@ class Pace {
  * Reports that keys, or other items with a name prefix, may have changed.
  *
  * A busy prefix could flood the page with events. A stream that exceeds its budget is therefore closed for up to a second,
- * and the start of the next stream counts as a change.
+ * and the start of the next stream counts as a change. While the stream has stopped, so does every second.
  */
 export class ChangeWatch {
     #host;
     #prefix;
     #onChange;
     #kind;
+    #subscription;
     #events = 0;
     #timer = 0;
 
@@ -102,7 +103,7 @@ export class ChangeWatch {
         this.#prefix = prefix;
         this.#onChange = onChange;
         this.#kind = kind;
-        new Subscription(
+        this.#subscription = new Subscription(
             host,
             "events/watch",
             () => this.#request(),
@@ -115,6 +116,7 @@ export class ChangeWatch {
         this.#timer = setInterval(() => {
             if (this.#events > EVENTS_PER_SECOND) this.#host.requestUpdate();
             this.#events = 0;
+            if (this.#subscription.stopped) this.#onChange();
         }, 1000);
     }
 

@@ -1,4 +1,5 @@
 import { ApiError, isDenial, leaderless, online } from "./api.js";
+import { Freshness } from "./freshness.js";
 
 const RETRY_MS = 1000;
 
@@ -21,6 +22,9 @@ export class Query {
     /** @type {AbortController | undefined} */
     #running;
     #again = false;
+    /** Whether the page shows the result of an earlier load. */
+    #shown = false;
+    #freshness = new Freshness(() => this.#host.requestUpdate());
     #timer = 0;
     /** @type {(() => void)[]} */
     #subscriptions = [];
@@ -38,6 +42,11 @@ export class Query {
         this.#load = load;
         this.#options = options;
         host.addController(this);
+    }
+
+    /** Whether the value may be out of date, because a later load is overdue or has failed. */
+    get stopped() {
+        return this.#freshness.stopped;
     }
 
     hostConnected() {
@@ -60,7 +69,7 @@ export class Query {
         this.#key = key;
         this.#stop();
         this.error = undefined;
-        if (!this.#options.keep) this.value = undefined;
+        if (!this.#options.keep) [this.value, this.#shown] = [undefined, false];
         this.refresh();
     }
 
@@ -78,16 +87,21 @@ export class Query {
         const { signal } = (this.#running = new AbortController());
         const started = performance.now();
         let delay = this.#options.everyMs;
+        if (this.#shown) this.#freshness.expect();
         try {
             const value = await this.#load(args, signal);
             if (signal.aborted) return;
             this.value = value;
             this.error = undefined;
+            this.#shown = true;
+            this.#freshness.reset();
         } catch (failure) {
             if (signal.aborted) return;
             const temporary = failure instanceof ApiError && failure.temporary;
             if (temporary) delay = RETRY_MS;
-            else this.value = undefined;
+            else [this.value, this.#shown] = [undefined, false];
+            if (this.#shown) this.#freshness.stop(failure);
+            else this.#freshness.reset();
             if (isDenial(failure) && !isDenial(this.error)) delay = RETRY_MS;
             this.error = /** @type {Error} */ (failure);
         }
@@ -106,6 +120,7 @@ export class Query {
 
     #stop() {
         clearTimeout(this.#timer);
+        this.#freshness.reset();
         this.#running?.abort();
         this.#running = undefined;
         this.#again = false;

@@ -1,6 +1,7 @@
 // The signed-in user and their permissions.
 import { ambientCredential, ApiError, call, expired, token, userChanges } from "./api.js";
 import { toBase64 } from "./bytes.js";
+import { sentence } from "./errors.js";
 import { keepRenewed, revokeRenewal } from "./renewal.js";
 import { Signal } from "./signal.js";
 import { discardAllDrafts } from "./unsaved.js";
@@ -77,12 +78,12 @@ export async function signOut() {
     if (logout.status === "rejected" && isLogin && logout.reason.code !== "UNAUTHENTICATED")
         sessionStorage.setItem(
             WARNING_KEY,
-            `This tab is signed out, but the login was not revoked, and stays valid until it expires. To end it now, change your password. Cause: ${logout.reason.message}`,
+            `This tab is signed out, but the login was not revoked, and stays valid until it expires. To end it now, change your password. Cause: ${sentence(logout.reason)}`,
         );
     if (revocation.status === "rejected")
         sessionStorage.setItem(
             WARNING_KEY,
-            `This tab is signed out, but the refresh token was not revoked. End the login at your identity provider. Cause: ${revocation.reason.message}`,
+            `This tab is signed out, but the refresh token was not revoked. End the login at your identity provider. Cause: ${sentence(revocation.reason)}`,
         );
     token.value = "";
     clearPage();

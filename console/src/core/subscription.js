@@ -1,9 +1,11 @@
 import { ApiError, isDenial, stream } from "./api.js";
+import { Freshness } from "./freshness.js";
 import { identity } from "./session.js";
 import { updates } from "./windows.js";
 
 const RETRY_MS = 1000;
 const POLL_MS = 2000;
+const REFUSED_RETRY_MS = 5000;
 
 /**
  * Keeps a stream open for an element, and reconnects after a failure. In a window that must poll (see
@@ -12,7 +14,7 @@ const POLL_MS = 2000;
  */
 export class Subscription {
     /**
-     * The error that ended the stream for good, such as a denial.
+     * Why the node refuses the stream. Only a denial ends it for good.
      * @type {Error | undefined}
      */
     error;
@@ -21,29 +23,32 @@ export class Subscription {
     #method;
     #request;
     #onMessage;
-    #resume;
     /** @type {string | undefined} */
     #key;
-    /** @type {string | undefined} */
-    #lastEventId;
+
     #running = new AbortController();
     #unsubscribe = () => {};
+    #freshness = new Freshness(() => this.#host.requestUpdate());
 
     /**
      * @param {import("lit").ReactiveElement} host
      * @param {M} method
      * @param {() => ApiRequest<M> | undefined} request evaluated before each render; undefined closes the stream
-     * @param {(message: ApiResponse<M>, fresh: boolean) => void} onMessage `fresh` is true for the first message of a stream
-     *     that does not continue an earlier one. The host is not rendered again unless the function requests it.
-     * @param {{resume?: boolean}} [options] `resume` reconnects after the last revision instead of starting anew
+     * @param {(message: ApiResponse<M>, fresh: boolean) => void} onMessage `fresh` is true for the first message of a stream.
+     *     The host is not rendered again unless the function requests it.
      */
-    constructor(host, method, request, onMessage, { resume = false } = {}) {
+    constructor(host, method, request, onMessage) {
         this.#host = host;
         this.#method = method;
         this.#request = request;
         this.#onMessage = onMessage;
-        this.#resume = resume;
+
         host.addController(this);
+    }
+
+    /** Whether the stream is refused, broken or frozen. */
+    get stopped() {
+        return this.#freshness.stopped;
     }
 
     hostConnected() {
@@ -54,6 +59,7 @@ export class Subscription {
     hostDisconnected() {
         this.#unsubscribe();
         this.#running.abort();
+        this.#freshness.reset();
         this.#key = undefined;
     }
 
@@ -62,7 +68,7 @@ export class Subscription {
         const key = JSON.stringify([this.#request(), identity.value?.mode, identity.value?.grants]);
         if (key === this.#key || !this.#host.isConnected) return;
         this.#key = key;
-        this.#lastEventId = undefined;
+
         this.#restart();
     }
 
@@ -70,6 +76,7 @@ export class Subscription {
         this.#running.abort();
         this.#running = new AbortController();
         this.error = undefined;
+        this.#freshness.reset();
         const request = this.#request();
         if (request !== undefined && updates.value !== "none") void this.#run(request, this.#running.signal);
     };
@@ -83,16 +90,16 @@ export class Subscription {
         let denials = 0;
         let previous = "";
         while (!signal.aborted) {
+            this.#freshness.expect();
             try {
-                let fresh = this.#lastEventId === undefined;
-                for await (const { id, message } of stream(this.#method, request, {
-                    signal,
-                    lastEventId: this.#lastEventId,
-                })) {
-                    if (this.#resume) this.#lastEventId = id ?? this.#lastEventId;
+                let fresh = true;
+                for await (const message of stream(this.#method, request, signal)) {
+                    this.error = undefined;
+                    this.#freshness.reset();
                     denials = 0;
                     const last = polling && /** @type {{complete?: boolean}} */ (message).complete !== false;
                     // A poll that finds nothing new must not make the page load everything again.
+                    /** @type {string} */
                     const state = fresh && last ? JSON.stringify(message) : "";
                     if (!state || state !== previous) this.#onMessage(message, fresh);
                     [previous, fresh] = [state, false];
@@ -100,23 +107,22 @@ export class Subscription {
                 }
             } catch (failure) {
                 if (signal.aborted) return;
-                if (isDenial(failure) ? ++denials > 1 : !this.#canRetry(failure)) {
+                if (isDenial(failure) ? ++denials > 1 : !(failure instanceof ApiError && isPassing(failure))) {
                     this.error = /** @type {Error} */ (failure);
-                    this.#host.requestUpdate();
-                    return;
-                }
+                    this.#freshness.stop(failure);
+                    if (isDenial(failure)) return;
+                } else if (failure instanceof ApiError && failure.reason === "FROZEN") this.#freshness.stop();
             }
-            await new Promise((resolve) => setTimeout(resolve, polling ? POLL_MS : RETRY_MS));
+            const delay = this.error ? REFUSED_RETRY_MS : polling ? POLL_MS : RETRY_MS;
+            await new Promise((resolve) => setTimeout(resolve, delay));
         }
     }
+}
 
-    /** @param {unknown} failure */
-    #canRetry(failure) {
-        if (!(failure instanceof ApiError)) return false;
-        if (failure.reason === "COMPACTED" && this.#lastEventId !== undefined) {
-            this.#lastEventId = undefined;
-            return true;
-        }
-        return failure.temporary || failure.code === "UNAUTHENTICATED";
-    }
+/**
+ * Whether a new stream is likely to succeed at once.
+ * @param {ApiError} failure
+ */
+function isPassing(failure) {
+    return failure.temporary || failure.code === "UNAUTHENTICATED";
 }

@@ -1,6 +1,8 @@
 import { html, nothing } from "lit";
 import { call, expired, leaderless, online, proxyRefused, token } from "../core/api.js";
+import { sentence } from "../core/errors.js";
 import { relativeTime } from "../core/format.js";
+import { stalled } from "../core/freshness.js";
 import { hasReturned } from "../core/oidc.js";
 import { Query } from "../core/query.js";
 import { href, navigate, route } from "../core/router.js";
@@ -32,7 +34,7 @@ class App extends View {
     constructor() {
         super();
         this.signingIn = hasReturned() || Boolean(signOutWarning);
-        this.observe(online, expired, leaderless, proxyRefused);
+        this.observe(online, expired, leaderless, proxyRefused, stalled);
         new Query(this, () => (identity.value && hasPermissions()) || undefined, checkLeader, {
             everyMs: LEADER_CHECK_MS,
         });
@@ -105,10 +107,16 @@ function connectionNotice() {
         );
     if (!online.value)
         return notice("warning", "The node is not responding, so this page may be out of date. Reconnecting…");
-    if (!leaderless.value) return nothing;
+    if (leaderless.value)
+        return notice(
+            "warning",
+            "This node has no leader. The page shows the node's own data, which may be out of date, and changes will fail.",
+        );
+    if (stalled.value.size === 0) return nothing;
+    const cause = [...stalled.value.values()].find(Boolean);
     return notice(
         "warning",
-        "This node has no leader. The page shows the node's own data, which may be out of date, and changes will fail.",
+        `Live updates have stopped, so this page may be out of date. ${cause ? sentence(cause) : "Reconnecting…"}`,
     );
 }
 

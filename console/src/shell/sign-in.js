@@ -1,5 +1,6 @@
 import { html, nothing } from "lit";
-import { expired, maySendCredentials } from "../core/api.js";
+import { expired, maySendCredentials, rejection } from "../core/api.js";
+import { sentence } from "../core/errors.js";
 import { Component } from "../core/element.js";
 import { finishAfterReturn, hasReturned, listProviders, signInAt } from "../core/oidc.js";
 import { renewalFailure } from "../core/renewal.js";
@@ -112,7 +113,7 @@ class SignIn extends Component {
                 <img src="favicon.svg" alt="" width="40" height="40" />
                 <h2 id="sign-in-title">Sign in to Store</h2>
                 <div class="stack">
-                    ${expired.value ? notice("warning", "Your login has expired. Sign in again to continue where you were.") : nothing}
+                    ${expired.value ? notice("warning", `${sentence(rejection)} Sign in again to continue where you were.`) : nothing}
                     ${expired.value ? errorNotice(renewalFailure()) : nothing}
                     ${signOutWarning ? notice("warning", signOutWarning) : nothing}
                     ${isSecureContext ? nothing : plaintextChoice()}

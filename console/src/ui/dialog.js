@@ -10,7 +10,9 @@ import { errorNotice } from "./parts.js";
  * @property {string} title
  * @property {(update: () => void) => unknown} body the content; call `update` to render it again
  * @property {string} [confirm] the label of the submit button, a verb; without it, the dialog only has a Close button
- * @property {(values: FormData) => Promise<T>} [submit] if it throws, the dialog shows the error and keeps the input
+ * @property {(values: FormData) => Promise<T>} [submit] if it throws, the dialog keeps the input and shows the error, if any
+ * @property {(form: HTMLFormElement) => void} [opened]
+ * @property {() => boolean} [waiting] disables the submit button
  * @property {boolean} [danger] marks a destructive action, and puts the focus on Cancel
  * @property {boolean} [wide]
  * @property {boolean} [local] the action affects only this tab, so the dialog names no cluster and no namespace
@@ -21,14 +23,22 @@ const CLUSTER_VIEWS = ["", "access"];
 
 let nextId = 0;
 
+/** @type {Set<string>} the titles of the open dialogs */
+const openTitles = new Set();
+
 /**
- * Opens a modal form.
+ * Opens a modal form, unless it is open already, as after a double click.
  * @template T
  * @param {DialogOptions<T>} options
  * @returns {Promise<T | undefined>} the result of `submit`; undefined if the user cancelled or left the page
  */
 export function openDialog(options) {
-    return new Promise((resolve) => new FormDialog(options, resolve).open());
+    const { title } = options;
+    if (openTitles.has(title)) return Promise.resolve(undefined);
+    openTitles.add(title);
+    /** @type {Promise<T | undefined>} */
+    const closed = new Promise((resolve) => new FormDialog(options, resolve).open());
+    return closed.finally(() => openTitles.delete(title));
 }
 
 /** @template T */
@@ -58,6 +68,8 @@ class FormDialog {
         dialog.setAttribute("aria-labelledby", this.#titleId);
         // A request that is in flight cannot be taken back.
         dialog.addEventListener("cancel", (event) => this.#busy && event.preventDefault());
+        // The second click of a double click must not confirm what the first has only just shown.
+        dialog.addEventListener("click", ignoreRepeatedClick, { capture: true });
         dialog.addEventListener("close", () => {
             removeEventListener("hashchange", close);
             unsubscribe();
@@ -68,6 +80,7 @@ class FormDialog {
         this.#update();
         document.body.append(dialog);
         dialog.showModal();
+        this.#options.opened?.(/** @type {HTMLFormElement} */ (dialog.querySelector("form")));
     }
 
     /** @param {SubmitEvent} event */
@@ -90,8 +103,12 @@ class FormDialog {
     };
 
     #update = () => {
-        const { title, body, confirm, danger } = this.#options;
-        const submit = html`<button class=${danger ? "danger solid" : "primary"} aria-disabled=${this.#busy}>
+        const { title, body, confirm, danger, waiting } = this.#options;
+        const submit = html`<button
+            class=${danger ? "danger solid" : "primary"}
+            aria-disabled=${this.#busy}
+            ?disabled=${waiting?.()}
+        >
             ${confirm}
         </button>`;
         const form = html`<form @submit=${this.#submit}>
@@ -112,6 +129,13 @@ class FormDialog {
         </form>`;
         render(form, this.#element);
     };
+}
+
+/** @param {MouseEvent} event */
+function ignoreRepeatedClick(event) {
+    if (event.detail < 2 || !(/** @type {Element} */ (event.target).closest(".dialog-actions"))) return;
+    event.preventDefault();
+    event.stopPropagation();
 }
 
 /** Says where an action takes effect, because the dialog covers the sidebar. */

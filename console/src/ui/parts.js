@@ -3,6 +3,7 @@ import { html, nothing } from "lit";
 import { live } from "lit/directives/live.js";
 import { ApiError } from "../core/api.js";
 import { CLUSTER_NAME } from "../core/cluster.js";
+import { sentence } from "../core/errors.js";
 import { relativeTime } from "../core/format.js";
 import { hrefWith, navigate, route } from "../core/router.js";
 import { icon } from "./icons.js";
@@ -133,7 +134,7 @@ export function notice(tone, content) {
 
 /** @param {unknown} error undefined shows nothing */
 export function errorNotice(error) {
-    return error ? notice("error", error instanceof Error ? error.message : String(error)) : nothing;
+    return error ? notice("error", sentence(error)) : nothing;
 }
 
 /**

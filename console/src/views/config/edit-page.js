@@ -2,6 +2,7 @@ import { html, nothing } from "lit";
 import { call } from "../../core/api.js";
 import { toBase64, toText } from "../../core/bytes.js";
 import { invisibleCharacters } from "../../core/characters.js";
+import { sentence } from "../../core/errors.js";
 import { count, size } from "../../core/format.js";
 import { Query } from "../../core/query.js";
 import { href, navigate } from "../../core/router.js";
@@ -311,7 +312,7 @@ class EditPage extends EntryPart {
         const { value, error } = this.#validation;
         if (!this.writable) return nothing;
         if (this.#awaitsReplacement) return html`<span class="muted">Enter the new content</span>`;
-        if (error) return html`<span class="text-warning">Not checked: ${error.message}</span>`;
+        if (error) return html`<span class="text-warning">Not checked: ${sentence(error)}</span>`;
         if (value?.edits !== this.#edits) return html`<span class="muted" aria-hidden="true">Checking…</span>`;
         const errors = problems.filter((problem) => problem.severity !== "warning").length;
         if (errors) return badge("error", html`${icon("error")}${count(errors, "error")}`);

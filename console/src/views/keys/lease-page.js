@@ -62,9 +62,9 @@ class LeasePage extends View {
             const { value } = await stream(
                 "lease/keep-alive",
                 { namespace, lease_ids: [lease_id] },
-                { signal: done.signal },
+                done.signal,
             ).next();
-            const ttl = Number(value?.message.results[0].ttl_ms);
+            const ttl = Number(value?.results[0].ttl_ms);
             if (!ttl) throw new Error("The lease could not be renewed, because it has expired.");
             toast(`Renewed for ${duration(ttl)}.`);
         } finally {

@@ -1,5 +1,6 @@
 import { html, nothing } from "lit";
 import { ApiError, call } from "../../core/api.js";
+import { sentence } from "../../core/errors.js";
 import { count } from "../../core/format.js";
 import { openDialog } from "../../ui/dialog.js";
 import { facts, notice } from "../../ui/parts.js";
@@ -59,7 +60,7 @@ function unlock(grant) {
 function revoke(lease) {
     return call("lease/revoke", lease).catch((failure) => {
         if (failure instanceof ApiError && failure.reason === "LEASE_NOT_FOUND") return;
-        throw new Error(`The lock was released, but the request to revoke the lease failed: ${failure.message}`);
+        throw new Error(`The lock was released, but the request to revoke the lease failed. ${sentence(failure)}`);
     });
 }
 

@@ -51,7 +51,7 @@ export default class OverviewView extends View {
 
     #verdict() {
         const { query } = this.#cluster;
-        if (query.error instanceof ApiError && query.error.temporary) return unknownVerdict();
+        if (query.stopped || (query.error instanceof ApiError && query.error.temporary)) return unknownVerdict();
         if (query.error instanceof ApiError && query.error.code === "PERMISSION_DENIED") {
             const text = "Ask an administrator for a role, such as reader.";
             return html`<div class="card">

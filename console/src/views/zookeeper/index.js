@@ -2,6 +2,7 @@ import { html, nothing } from "lit";
 import { keyed } from "lit/directives/keyed.js";
 import { ApiError, call } from "../../core/api.js";
 import { loadStyles } from "../../core/element.js";
+import { sentence } from "../../core/errors.js";
 import { count, number, shellQuote, size } from "../../core/format.js";
 import { Query } from "../../core/query.js";
 import { href, navigate } from "../../core/router.js";
@@ -63,7 +64,7 @@ class ZnodePage extends View {
         if (!canRead(this.namespace, this.path)) return this.#grantedPaths("You may not read this node");
         const { error } = this.#node;
         if (error instanceof ApiError && error.code === "UNIMPLEMENTED")
-            return emptyCard({ icon: "tree", title: "The ZooKeeper adapter is disabled", text: error.message });
+            return emptyCard({ icon: "tree", title: "The ZooKeeper adapter is disabled", text: sentence(error) });
         return loaded(this.#node, (response) => {
             const { node, tree_namespace } = response;
             if (tree_namespace !== this.namespace) return otherNamespace(tree_namespace, this.params.path);

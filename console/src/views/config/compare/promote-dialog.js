@@ -1,6 +1,7 @@
 // Shows the cluster's plan of a selection, and sends its steps.
 import { html, nothing } from "lit";
 import { call } from "../../../core/api.js";
+import { sentence } from "../../../core/errors.js";
 import { count, number } from "../../../core/format.js";
 import { href } from "../../../core/router.js";
 import { can } from "../../../core/session.js";
@@ -178,7 +179,7 @@ class PromotionDialog {
         } catch (failure) {
             if (!done.written && !done.requested) throw failure;
             this.#plan = undefined;
-            const rest = `The next step failed: ${/** @type {Error} */ (failure).message}. Close this dialog to compare again.`;
+            const rest = `The next step failed. ${sentence(failure)} Close this dialog to compare again.`;
             throw new Error(`Only a part of the plan was made. ${summary(namespace, done)} ${rest}`, {
                 cause: failure,
             });
