@@ -29,6 +29,11 @@ final class FeatureLevelGate {
         return open || holder.with(this::admits);
     }
 
+    /** Whether the level is in effect. An empty state opens the gate without it, but an older leader may write any level then. */
+    boolean hasLevel() {
+        return isOpen() && open;
+    }
+
     /** A new cluster's first write sets its level. A no-op would count as a write, and cost a late founder its id. */
     boolean admits(Keyspace state) {
         // Read first: the first entry may be applied meanwhile, and sets the level before the rest.

@@ -190,12 +190,12 @@ public final class RatisReplica implements Replica {
 
     private CompletableFuture<CommandResult> proposeAdmitted(Command command, Duration atMost) {
         Duration wait = shorter(timeout, atMost);
-        if (core.gate.isOpen()) {
+        if (core.gate.hasLevel() || (core.leadership.leading() && core.gate.isOpen())) {
             return send(command, wait);
         }
         return send(ReplicaCore.noOp(), wait)
                 .thenCompose(result -> core.linearizableReads.await(wait))
-                .thenCompose(applied -> core.gate.isOpen()
+                .thenCompose(applied -> core.gate.hasLevel()
                         ? send(command, wait)
                         : CompletableFuture.failedFuture(new StoreException(ErrorCode.NOT_READY, core.gate.problem())));
     }

@@ -2,7 +2,6 @@ package dev.store.e2e.operations;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.protobuf.ByteString;
 import dev.store.api.client.EntryStream;
 import dev.store.api.client.Keys;
 import dev.store.api.client.StoreClient;
@@ -195,7 +194,7 @@ class RollingUpgradeIT {
         added.start();
 
         awaitReady();
-        added.client().put("first", ByteString.EMPTY, Await.TIMEOUT);
+        store("put first write --endpoints " + added.clientEndpoint());
         assertThat(added.client().status().getFeatureLevel().getCurrent()).isEqualTo(previousLevel);
     }
 
