@@ -24,10 +24,12 @@ test("events arrive live, and are filtered, paused and paged", async ({ page, op
         drafts: [{ key: { group: "cart", name: "a.txt" }, content: base64("a") }],
     });
     await expect(names(page)).toHaveText(["cart/a.txt", "cart", HOSTILE]);
-    await expect(page.getByRole("listitem").nth(1)).toContainText(/cart-1 registered at 192.0.2.1.*token:admin/s);
+    await expect(page.getByRole("listitem").nth(1)).toContainText(
+        /cart-1 on host-1 registered at 192.0.2.1.*token:admin/s,
+    );
     await expectAccessible(page);
 
-    await page.getByRole("searchbox").fill("cart");
+    await page.getByRole("searchbox", { name: "Filter by name" }).fill("cart");
     await expect(names(page)).toHaveText(["cart/a.txt", "cart"]);
     await button(page, "Keys").click();
     await expect(heading(page, "No recent event matches")).toBeVisible();
@@ -47,7 +49,7 @@ test("events arrive live, and are filtered, paused and paged", async ({ page, op
     await expect(names(page)).toHaveText(["cart/first"]);
 
     await page.getByLabel("All namespaces").check();
-    await page.getByRole("searchbox").fill("cart/elsewhere");
+    await page.getByRole("searchbox", { name: "Filter by name" }).fill("cart/elsewhere");
     await link(page, "cart/elsewhere").first().click();
     await expect(heading(page, "cart/elsewhere")).toBeVisible();
     await expect(page.getByRole("combobox", { name: "Namespace" })).toHaveValue(`${namespace}-b`);
@@ -76,4 +78,39 @@ test("a stream and a read recover from one denial, as a restarting node can send
     await put(namespace, "earlier");
     await open("events");
     await expect(names(page)).toHaveText(["earlier"]);
+});
+
+const publish = (namespace, entries, content, more = {}) =>
+    call("config/publish", {
+        namespace,
+        drafts: entries.map((name) => ({ key: { group: "g", name }, content: base64(content) })),
+        ...more,
+    });
+
+test("a revision with more events than a page is listed whole", async ({ page, open, namespace }) => {
+    const then = Array.from({ length: 120 }, (_, i) => ({ put: { key: base64(`k${100 + i}`) } }));
+    await call("kv/txn", { namespace, txn: { then } });
+    await open("events");
+    await expect(names(page)).toHaveCount(100);
+    await link(page, "Older events").click();
+    await expect(names(page)).toHaveText(Array.from({ length: 20 }, (_, i) => `k${200 + i}`));
+    await expect(link(page, "Older events")).toHaveCount(0);
+});
+
+test("operators' changes are found by user, and lead to their own version", async ({ page, open, namespace }) => {
+    await publish(namespace, ["a.txt"], "first\n");
+    await publish(namespace, ["a.txt"], "second\n", { author: "night shift", comment: "more workers" });
+    await publish(namespace, ["a.txt"], "third\n");
+    await put(namespace, "noise");
+    await open("events");
+    await page.getByLabel("Only operators' changes").check();
+    await expect(names(page)).toHaveText(["g/a.txt", "g/a.txt", "g/a.txt"]);
+    await page.getByRole("searchbox", { name: "Filter by user" }).fill("night");
+    await expect(page.getByRole("list", { name: "Events" }).getByRole("listitem")).toHaveText([
+        /as version 2.*more workers/s,
+    ]);
+
+    await names(page).click();
+    await expect(page.getByRole("main")).toContainText(/first.*second/s);
+    await expect(page.getByRole("main")).not.toContainText("third");
 });

@@ -7,6 +7,24 @@ import { KINDS } from "./describe.js";
 /** @typedef {Api<"ChangeEvent">} ChangeEvent */
 /** @typedef {Pick<ApiRequest<"events/watch">, "namespace" | "filter">} Selection */
 
+/** @typedef {{before: string, skip?: number}} Cursor where a page begins */
+/** @typedef {{events: ChangeEvent[], older?: Cursor, incomplete?: boolean, droppedUntilMs?: number}} Page */
+
+/**
+ * @param {Api<"ListEventsResponse">} response
+ * @param {Cursor} [from] where it began
+ * @returns {Page}
+ */
+export function pageOf(response, from) {
+    const { events, truncated, next_before_revision: next } = response;
+    const page = { events, droppedUntilMs: Number(response.dropped_until_ms) };
+    if (!truncated || events.length === 0) {
+        return { ...page, incomplete: truncated, older: next === "0" ? undefined : { before: next } };
+    }
+    const before = String(BigInt(events[0].revision) + 1n);
+    return { ...page, older: { before, skip: events.length + (before === from?.before ? (from.skip ?? 0) : 0) } };
+}
+
 /** The first event after a quiet time is shown at once. A flood is shown at this interval. */
 const RENDER_INTERVAL_MS = 150;
 
@@ -72,19 +90,18 @@ export class EventFeed {
     }
 
     /**
-     * The latest events, newest first, and the `before_revision` of older ones ("0" if there are none).
-     * @returns {{events: ChangeEvent[], older: string} | undefined} undefined while they load
+     * The latest events, newest first.
+     * @returns {Page | undefined} undefined while they load
      */
     get value() {
         const earlier = this.#earlier.value;
         if (!earlier || earlier.start.key !== this.#start?.key || !this.#isCurrent()) return undefined;
         const all = [...(earlier.start === this.#start ? this.#live : [])].reverse().concat(earlier.page.events);
-        if (all.length <= this.#size) return { events: all, older: earlier.page.next_before_revision };
-        const events = all.slice(0, this.#size);
+        if (all.length <= this.#size) return { ...pageOf(earlier.page), events: all };
         const oldest = all[this.#size - 1].revision;
-        // If the list ends within a revision, the next page repeats that revision, unless the list has no other.
-        const repeat = all[this.#size].revision === oldest && all[0].revision !== oldest;
-        return { events, older: String(BigInt(oldest) + (repeat ? 1n : 0n)) };
+        // If the list ends within a revision, the next page repeats that revision.
+        const repeat = all[this.#size].revision === oldest;
+        return { events: all.slice(0, this.#size), older: { before: String(BigInt(oldest) + (repeat ? 1n : 0n)) } };
     }
 
     #isCurrent() {

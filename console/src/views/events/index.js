@@ -6,12 +6,15 @@ import { hrefWith, navigate } from "../../core/router.js";
 import { View } from "../../core/view.js";
 import { icon } from "../../ui/icons.js";
 import { badge, empty, loaded, notice, pageHeader, searchField, segmented } from "../../ui/parts.js";
-import { EventFeed, readableKinds } from "./feed.js";
+import { EventFeed, pageOf, readableKinds } from "./feed.js";
 import { eventList, noEvents } from "./list.js";
 
 const PAGE_SIZE = 100;
 
-/** @typedef {{events: Api<"ChangeEvent">[], older: string, truncated?: boolean}} Page */
+/** The parameters that select a page, which a new filter resets. */
+const FIRST_PAGE = { before: undefined, skip: undefined };
+
+/** @typedef {import("./feed.js").Page} Page */
 
 /** The Events view: the latest changes as they happen, or with the parameter `before` a page of older ones. */
 export default class EventsView extends View {
@@ -21,11 +24,11 @@ export default class EventsView extends View {
         this,
         () =>
             this.params.before && this.#selection()
-                ? { ...this.#selection(), before_revision: this.params.before }
+                ? { ...this.#selection(), before_revision: this.params.before, skip: Number(this.params.skip ?? 0) }
                 : undefined,
         async (request, signal) => {
             const page = await call("events/list", { ...request, limit: PAGE_SIZE }, { signal });
-            return { events: page.events, older: page.next_before_revision, truncated: page.truncated };
+            return pageOf(page, { before: request.before_revision, skip: request.skip });
         },
     );
 
@@ -56,7 +59,16 @@ export default class EventsView extends View {
         const all = Boolean(this.params.all);
         // Access control is cluster-wide, and its events are in the default namespace.
         const namespace = all || chosen?.param === "access" ? "" : this.namespace;
-        return { namespace, filter: { kinds, name_contains: this.params.q ?? "", all_namespaces: all } };
+        return {
+            namespace,
+            filter: {
+                kinds,
+                name_contains: this.params.q ?? "",
+                principal_contains: this.params.who ?? "",
+                retained_only: Boolean(this.params.operators),
+                all_namespaces: all,
+            },
+        };
     }
 
     #togglePause = () => {
@@ -95,7 +107,7 @@ export default class EventsView extends View {
 
     #action() {
         if (this.params.before) {
-            return html`<a class="button" href=${hrefWith({ before: undefined })}>${icon("play")} Back to live</a>`;
+            return html`<a class="button" href=${hrefWith(FIRST_PAGE)}>${icon("play")} Back to live</a>`;
         }
         return html`<button @click=${this.#togglePause}>
             ${this.#paused ? html`${icon("play")} Resume` : html`${icon("pause")} Pause`}
@@ -104,29 +116,38 @@ export default class EventsView extends View {
 
     #filters() {
         const options = { "": "All", ...Object.fromEntries(this.#kinds().map((kind) => [kind.param, kind.label])) };
-        const select = (/** @type {string} */ kind) => navigate(hrefWith({ kind, before: undefined }));
-        const toggleAll = () => navigate(hrefWith({ all: this.params.all ? undefined : 1, before: undefined }));
+        const select = (/** @type {string} */ kind) => navigate(hrefWith({ kind, ...FIRST_PAGE }));
+        const toggle = (/** @type {string} */ param, /** @type {string} */ label) => {
+            const change = () => navigate(hrefWith({ [param]: this.params[param] ? undefined : 1, ...FIRST_PAGE }));
+            return html`<label class="check"
+                ><input type="checkbox" .checked=${Boolean(this.params[param])} @change=${change} /> ${label}</label
+            >`;
+        };
         return html`<div class="row event-filters">
-            ${searchField("Filter by name", "q", { before: undefined })}
+            ${searchField("Filter by name", "q", FIRST_PAGE)} ${searchField("Filter by user", "who", FIRST_PAGE)}
             ${segmented("Kind of event", options, this.#chosenKind()?.param ?? "", select)}
-            <label class="check">
-                <input type="checkbox" .checked=${Boolean(this.params.all)} @change=${toggleAll} /> All namespaces
-            </label>
+            ${toggle("operators", "Only operators' changes")} ${toggle("all", "All namespaces")}
         </div>`;
     }
 
     /** @param {Page} page */
-    #page({ events, older, truncated }) {
+    #page({ events, older, incomplete, droppedUntilMs }) {
         const list = eventList("Events", events, { namespaces: Boolean(this.params.all), exact: true });
-        const cut = notice("info", `Revision ${events.at(-1)?.revision} has more events than fit on a page.`);
+        const cut = notice("warning", "A revision has too many changes to list them all.");
+        const dropped = droppedUntilMs
+            ? notice(
+                  "warning",
+                  `Some changes until ${new Date(droppedUntilMs).toLocaleString()} are missing, because there were too many to keep.`,
+              )
+            : nothing;
         const footer = html`<div class="pager">
             <span class="muted"
                 >${events.length ? count(events.length, "event") : "Older revisions were not searched yet."}</span
             >
-            <a class="button small" href=${hrefWith({ before: older })}>Older events</a>
+            <a class="button small" href=${hrefWith({ ...FIRST_PAGE, ...older })}>Older events</a>
         </div>`;
-        return html`${events.length ? list : this.#empty()} ${truncated ? cut : nothing}
-        ${older === "0" ? nothing : footer}`;
+        return html`${events.length ? list : older ? nothing : this.#empty()} ${incomplete ? cut : nothing} ${dropped}
+        ${older ? footer : nothing}`;
     }
 
     #empty() {
@@ -134,10 +155,10 @@ export default class EventsView extends View {
             return empty({
                 icon: "clock",
                 title: "No older events",
-                text: "Events are kept until the history is compacted.",
+                text: "Operators' changes are kept for 30 days by default, and other events for an hour.",
             });
         }
-        if (this.params.q || this.#chosenKind()) {
+        if (this.params.q || this.params.who || this.params.operators || this.#chosenKind()) {
             return empty({
                 icon: "search",
                 title: "No recent event matches",

@@ -48,7 +48,7 @@ export function noEvents(view) {
  * @param {boolean} exact
  */
 function row(event, namespaces, exact) {
-    const { kind, name, link, summary, note, tone = "neutral" } = describe(event);
+    const { kind, name, link, summary, note, tone } = describe(event);
     return html`<li>
         <span class="event-icon ${tone}" title=${kind.label}>${icon(kind.icon)}</span>
         <div class="event-text">

@@ -15,6 +15,7 @@ import dev.store.cli.command.ServerCommand;
 import dev.store.cli.configuration.ConfigCommands;
 import dev.store.cli.contexts.ContextCommands;
 import dev.store.cli.demo.DemoCommand;
+import dev.store.cli.events.EventsCommand;
 import dev.store.cli.keys.CompactCommand;
 import dev.store.cli.keys.DelCommand;
 import dev.store.cli.keys.GetCommand;
@@ -95,6 +96,7 @@ final class TopLevelCommands {
             new Group(
                     "Operate a cluster",
                     new Entry("status", StatusCommand::new),
+                    new Entry("events", EventsCommand::new),
                     new Entry("doctor", DoctorCommand::new),
                     new Entry("member", MemberCommands::tree),
                     new Entry("namespace", NamespaceCommands::tree),

@@ -34,6 +34,11 @@ record DataSet(int scale) {
         return 500 * scale;
     }
 
+    /** The operators' changes of 30 days. */
+    int changes() {
+        return 3_000 * scale;
+    }
+
     static String service(int instance) {
         return "service-" + instance / INSTANCES_PER_SERVICE;
     }

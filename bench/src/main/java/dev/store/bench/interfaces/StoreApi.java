@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 
 /**
  * Store's own interfaces: the methods of {@code store.v1} through gRPC or the JSON API, and the commands.
@@ -96,6 +97,7 @@ record StoreApi(List<Target> targets, Target overGrpc, int clients) implements A
 
     @Override
     public void seed(DataSet before, DataSet data) {
+        seedEvents(before, data);
         List<Script.Step> steps = new ArrayList<>();
         data.instancesAfter(before).forEach(each -> steps.add(register(each)));
         data.keysAfter(before)
@@ -108,6 +110,22 @@ record StoreApi(List<Target> targets, Target overGrpc, int clients) implements A
                             DataSet.group(i), DataSet.entry(i), Variables.base64(DataSet.yaml(i, 1 + i % 6)))));
         }
         overGrpc.sendAll(steps);
+    }
+
+    /** Changes the policies of 100 services, and compacts the history, as a month would. */
+    private void seedEvents(DataSet before, DataSet data) {
+        overGrpc.sendAll(IntStream.range(before.changes(), data.changes())
+                .mapToObj(i -> call("Discovery/SetPolicy", """
+                        {"namespace": "month", "service": "service-%d", "policy": {"protect_hold_ms": %d}}""".formatted(i % 100, i)))
+                .toList());
+        Script compaction = new Script(
+                Script.SET_UP,
+                List.of(
+                        call("Events/List", "{\"limit\": 1, \"read\": {}}"),
+                        call("KV/Compact", "{\"revision\": ${revision}}")));
+        try (Driver driver = new Driver(overGrpc, 1)) {
+            driver.runOnEach(compaction, data);
+        }
     }
 
     private static Script.Step register(DataSet.Member each) {

@@ -20,6 +20,7 @@ enum Effect {
             Config/GetRelease Config/ListReleases
             Config/ListSchemas Config/Plan Config/Receipts Config/References Config/Search Config/Validate
             Discovery/ListServices Discovery/Resolve
+            Events/List Events/Watch
             Gateway/Explain Gateway/Get
             Imports/Check Imports/ListWrites Imports/ListZnodes
             KV/Get KV/Range

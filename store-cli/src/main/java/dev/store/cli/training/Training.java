@@ -37,6 +37,7 @@ public final class Training {
         {"0", "service", "list"},
         {"0", "service", "resolve", "name"},
         {"0", "member", "list"},
+        {"0", "events"},
         {"2", "get", "key", "--rev", "x"},
         {"0", "get", "--help"},
         {"0", "--help"}

@@ -12,7 +12,7 @@ public final class FeatureLevel {
     /** The lowest level that a leader writes, and below which a member takes no writes. {@link ApplyRules} has the older ones. */
     public static final int MINIMUM = 14;
 
-    /** The level that adds staged releases of configuration, the records that mark the targets of references, and those of groups' homes. */
+    /** The level that adds staged releases of configuration, the records that mark the targets of references, and those of groups' homes and of events. */
     public static final int STAGED_RELEASES = 15;
 
     /** The highest level that this version supports. A release adds at most one, and only if apply or a stored record changes. */

@@ -84,7 +84,9 @@ public enum RecordKind {
     /** The link to another region: region. */
     REGION_LINK('L'),
     /** The evacuation of this region: no parts. */
-    EVACUATION('E');
+    EVACUATION('E'),
+    /** An operator's change, as a {@code store.v1.ChangeEvent}: its revision and its index, as two numbers. From feature level 15. */
+    EVENT('V');
 
     private static final RecordKind[] KINDS = values();
 

@@ -50,7 +50,7 @@ record RecordResource(AccessKind kind, NameRange names, boolean isSettings) {
                 new RecordResource(AccessKind.ACCESS_KIND_CLUSTER, NameRange.ALL, true);
             // A request changes no entry. The records that its approval writes are checked like any others.
             case CHANGE_REQUEST, CHANGE_CONTENT -> null;
-            case USER, ROLE, TOKEN, LOGIN, ACCESS_MODE, QUOTA ->
+            case USER, ROLE, TOKEN, LOGIN, ACCESS_MODE, QUOTA, EVENT ->
                 new RecordResource(AccessKind.ACCESS_KIND_ACCESS, NameRange.ALL, false);
         };
     }

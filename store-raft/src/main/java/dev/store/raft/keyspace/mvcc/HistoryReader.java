@@ -123,15 +123,15 @@ public final class HistoryReader {
             }
             rowsScanned++;
             ByteString key = Rows.keyOfRevision(rows.key());
-            if (query.range().contains(key)) {
+            if (!query.range().contains(key)) {
+                rowsSkipped++;
+            } else if (query.keys().test(key)) {
                 byte[] row = rows.value();
                 LoggedChange change = LoggedChange.decode(row);
                 if (wants(change)) {
                     held += row.length;
                     places.add(new Match(change.ordinal(), key, held <= query.partBytes() ? change : null));
                 }
-            } else {
-                rowsSkipped++;
             }
             valid = rows.next();
         }
@@ -164,9 +164,11 @@ public final class HistoryReader {
             if (!query.range().contains(key)) {
                 break;
             }
-            LoggedChange change = LoggedChange.decode(rows.value());
-            if (wants(change) && !add(revision, key, change)) {
-                return false;
+            if (query.keys().test(key)) {
+                LoggedChange change = LoggedChange.decode(rows.value());
+                if (wants(change) && !add(revision, key, change)) {
+                    return false;
+                }
             }
             valid = rows.next();
         }

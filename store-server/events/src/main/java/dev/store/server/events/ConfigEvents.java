@@ -1,10 +1,12 @@
 package dev.store.server.events;
 
+import com.google.common.collect.Sets;
 import com.google.protobuf.InvalidProtocolBufferException;
 import dev.store.api.v1.ChangeEvent;
 import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigCause;
+import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigReview;
 import dev.store.api.v1.EventAction;
 import dev.store.api.v1.EventKind;
@@ -17,7 +19,9 @@ import dev.store.raft.v1.ConfigSchemaRecord;
 import dev.store.raft.v1.ConfigVersionRecord;
 import dev.store.server.kernel.records.ConfigHeads;
 import dev.store.server.mesh.policy.PolicyParser;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the records of configuration entries, which include traffic policies, into events. */
@@ -116,13 +120,37 @@ final class ConfigEvents {
         ConfigGrayRecord canary = ConfigGrayRecord.parseFrom(change.value());
         ChangeEvent.ConfigDetails.Builder details =
                 ChangeEvent.ConfigDetails.newBuilder().setVersion(canary.getVersion());
-        return change.isDelete()
-                ? entry(change)
-                        .setAction(EventAction.EVENT_ACTION_CANARY_ABORTED)
-                        .setConfig(details)
-                : entry(change)
-                        .setAction(EventAction.EVENT_ACTION_CANARY_UPDATED)
-                        .setConfig(details.setAuthor(canary.getAuthor()).setComment(canary.getComment()));
+        if (change.isDelete()) {
+            return entry(change)
+                    .setAction(EventAction.EVENT_ACTION_CANARY_ABORTED)
+                    .setConfig(details);
+        }
+        ConfigGrayRecord before = ConfigGrayRecord.parseFrom(change.previous());
+        Set<String> rejections = Sets.difference(rejections(canary), rejections(before));
+        if (before.getVersion() == canary.getVersion() && !rejections.isEmpty()) {
+            return entry(change)
+                    .setAction(EventAction.EVENT_ACTION_CANARY_REJECTED)
+                    .setSummary(String.join(", ", rejections))
+                    .setConfig(details);
+        }
+        return entry(change)
+                .setAction(EventAction.EVENT_ACTION_CANARY_UPDATED)
+                .setSummary(FieldChanges.of(ConfigGrayRule.getDefaultInstance(), canary.getRule()))
+                .setConfig(details.setAuthor(canary.getAuthor()).setComment(canary.getComment()));
+    }
+
+    private static Set<String> rejections(ConfigGrayRecord canary) {
+        Set<String> instances = new LinkedHashSet<>(canary.getRejectedByList());
+        instances.add(canary.getUncountedRejection());
+        instances.remove("");
+        return instances;
+    }
+
+    /** The name of a rule for the whole namespace is empty. */
+    static ChangeEvent.Builder rule(StoredChange change) {
+        ChangeEvent.Builder event =
+                change.key().size() == 1 ? change.event(EventKind.EVENT_KIND_CONFIG, "") : inGroup(change);
+        return event.setPart("rule").setConfig(ChangeEvent.ConfigDetails.getDefaultInstance());
     }
 
     static ChangeEvent.Builder schema(StoredChange change) throws InvalidProtocolBufferException {

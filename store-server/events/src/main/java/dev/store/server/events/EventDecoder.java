@@ -11,6 +11,8 @@ import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.keyspace.ScopedKey;
 import dev.store.server.discovery.regions.RegionNames;
+import java.util.EnumSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +24,41 @@ import org.slf4j.LoggerFactory;
 final class EventDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(EventDecoder.class);
 
+    /** The records that can have a retained event. */
+    private static final Set<RecordKind> OPERATED = EnumSet.of(
+            RecordKind.INSTANCE,
+            RecordKind.SERVICE,
+            RecordKind.CONFIG,
+            RecordKind.CONFIG_VERSION,
+            RecordKind.CONFIG_GRAY,
+            RecordKind.CONFIG_SCHEMA,
+            RecordKind.CONFIG_POLICY,
+            RecordKind.APPROVAL_RULE,
+            RecordKind.CHANGE_REQUEST,
+            RecordKind.USER,
+            RecordKind.TOKEN,
+            RecordKind.ROLE,
+            RecordKind.QUOTA,
+            RecordKind.ACCESS_MODE,
+            RecordKind.REGION_LINK,
+            RecordKind.REGION_IMPORT,
+            RecordKind.REGION_HOME,
+            RecordKind.EVACUATION);
+
+    private static final Set<EventKind> RETAINED_KINDS = EnumSet.of(
+            EventKind.EVENT_KIND_CONFIG,
+            EventKind.EVENT_KIND_TRAFFIC,
+            EventKind.EVENT_KIND_ACCESS,
+            EventKind.EVENT_KIND_REGION);
+
     private EventDecoder() {}
+
+    static boolean mayBeRetained(ByteString scopedKey) {
+        return ScopedKey.area(scopedKey) == ScopedKey.RECORD_AREA
+                && RecordKind.of(ScopedKey.key(scopedKey).byteAt(0))
+                        .filter(OPERATED::contains)
+                        .isPresent();
+    }
 
     /** The event of a change; null if the change is only bookkeeping. */
     static @Nullable ChangeEvent decode(KeyEvent change) {
@@ -36,7 +72,10 @@ final class EventDecoder {
         }
         return event == null
                 ? null
-                : event.setRevision(change.revision())
+                : event.setSummary(EventSummary.of(event))
+                        .setReason(event.hasConfig() ? event.getConfig().getComment() : event.getReason())
+                        .setRetained(event.getRetained() || RETAINED_KINDS.contains(event.getKind()))
+                        .setRevision(change.revision())
                         .setAtMs(change.atMs())
                         .setNamespace(ScopedKey.namespace(change.scopedKey()))
                         .setPrincipal(event.getPrincipal().isEmpty() ? change.by() : event.getPrincipal())
@@ -84,16 +123,19 @@ final class EventDecoder {
             case BARRIER -> LockEvents.barrier(change);
             case USER -> AccessEvents.user(change);
             case TOKEN -> AccessEvents.token(change);
-            case ROLE -> AccessEvents.named(change, "role");
-            case QUOTA -> AccessEvents.named(change, "quota");
+            case ROLE -> AccessEvents.role(change);
+            case QUOTA -> AccessEvents.quota(change);
+            case APPROVAL_RULE -> ConfigEvents.rule(change);
+            case REGION_LINK -> RegionEvents.link(change);
+            case REGION_IMPORT -> RegionEvents.imported(change);
+            case REGION_HOME -> RegionEvents.home(change);
+            case EVACUATION -> RegionEvents.evacuation(change);
             case ACCESS_MODE -> AccessEvents.mode(change);
             // These records accompany one of the others, except logins, which belong in the audit log.
             case HEARTBEAT, OVERRIDE, CONFIG_DELETED, VERSION_FLOORS, LOCK_OWNER, ORIGIN, LOGIN, KEYRING -> null;
             // The versions of a staged release have the events of a canary release.
             case CONFIG_RELEASE, CONFIG_RELEASE_STEP, CONFIG_USE -> null;
-            // Rules and links belong in the audit log.
-            case APPROVAL_RULE, CHANGE_CONTENT, REGION_LINK, REGION_IMPORT, REGION_SYNC, REGION_HOME, EVACUATION ->
-                null;
+            case CHANGE_CONTENT, REGION_SYNC, EVENT -> null;
             // The feed cannot apply the ACLs of znodes. ZooKeeper's recursive watches do.
             case ZNODE, ZNODE_CHILDREN, ZNODE_SESSION, ZNODE_MULTI -> null;
         };

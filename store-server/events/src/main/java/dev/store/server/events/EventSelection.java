@@ -28,7 +28,10 @@ final class EventSelection {
             EnumSet.complementOf(EnumSet.of(EventKind.EVENT_KIND_UNSPECIFIED, EventKind.UNRECOGNIZED));
 
     private final Set<EventKind> kinds;
+    private final String namespace;
+    private final EventFilter filter;
     private final String namePart;
+    private final String principalPart;
     private final KeyRange range;
     private final Predicate<RequiredPermission> isAllowed;
 
@@ -36,18 +39,29 @@ final class EventSelection {
     EventSelection(String namespace, EventFilter filter, Predicate<RequiredPermission> isAllowed) {
         Requests.between(
                 "length of filter.name_contains", filter.getNameContains().length(), 0, MAX_NAME_CHARS);
+        Requests.between(
+                "length of filter.principal_contains",
+                filter.getPrincipalContains().length(),
+                0,
+                MAX_NAME_CHARS);
+        Requests.between("filter.since_ms", filter.getSinceMs(), 0, Long.MAX_VALUE);
+        Requests.between("filter.until_ms", filter.getUntilMs(), 0, Long.MAX_VALUE);
         if (!ALL_KINDS.containsAll(filter.getKindsList())) {
             throw Requests.invalid(
                     "filter.kinds: an unspecified or unknown kind (expected: some of " + ALL_KINDS + ")");
         }
         this.kinds = filter.getKindsCount() == 0 ? ALL_KINDS : EnumSet.copyOf(filter.getKindsList());
+        this.namespace = namespace;
+        this.filter = filter;
+        this.principalPart = filter.getPrincipalContains().toLowerCase(Locale.ROOT);
         this.namePart = filter.getNameContains().toLowerCase(Locale.ROOT);
-        this.range = filter.getAllNamespaces() ? Namespaces.EVERYTHING : rangeIn(namespace, kinds);
+        this.range =
+                filter.getAllNamespaces() ? Namespaces.EVERYTHING : rangeIn(namespace, kinds, filter.getRetainedOnly());
         this.isAllowed = isAllowed;
     }
 
-    private static KeyRange rangeIn(String namespace, Set<EventKind> kinds) {
-        if (!kinds.contains(EventKind.EVENT_KIND_KEY)) {
+    private static KeyRange rangeIn(String namespace, Set<EventKind> kinds, boolean retainedOnly) {
+        if (retainedOnly || !kinds.contains(EventKind.EVENT_KIND_KEY)) {
             return KeyRange.prefix(ScopedKey.prefix(namespace, ScopedKey.RECORD_AREA));
         }
         return kinds.size() == 1
@@ -77,8 +91,25 @@ final class EventSelection {
         return range;
     }
 
+    EventFilter filter() {
+        return filter;
+    }
+
+    boolean coversNamespace(ChangeEvent event) {
+        return filter.getAllNamespaces() || event.getNamespace().equals(namespace);
+    }
+
+    boolean isTooOld(ChangeEvent event) {
+        return event.getAtMs() < filter.getSinceMs();
+    }
+
     boolean includes(ChangeEvent event) {
-        if (!kinds.contains(event.getKind())) {
+        if (!kinds.contains(event.getKind())
+                || !coversNamespace(event)
+                || isTooOld(event)
+                || (filter.getUntilMs() != 0 && event.getAtMs() >= filter.getUntilMs())
+                || (filter.getRetainedOnly() && !event.getRetained())
+                || !matchesPrincipal(event)) {
             return false;
         } else if (!event.getConfig().hasRequest()) {
             return matches(event.getName()) && isAllowed.test(permission(event, event.getName()));
@@ -91,12 +122,22 @@ final class EventSelection {
     }
 
     private boolean matches(String name) {
-        return namePart.isEmpty() || name.toLowerCase(Locale.ROOT).contains(namePart);
+        return contains(name, namePart);
+    }
+
+    private boolean matchesPrincipal(ChangeEvent event) {
+        return contains(event.getPrincipal().isEmpty() ? "anonymous" : event.getPrincipal(), principalPart)
+                || contains(event.getConfig().getAuthor(), principalPart)
+                || contains(event.getConfig().getReview().getApprover(), principalPart);
+    }
+
+    private static boolean contains(String text, String part) {
+        return part.isEmpty() || text.toLowerCase(Locale.ROOT).contains(part);
     }
 
     private static RequiredPermission permission(ChangeEvent event, String name) {
         AccessKind kind = accessKind(event.getKind());
-        return kind == AccessKind.ACCESS_KIND_ACCESS
+        return kind == AccessKind.ACCESS_KIND_ACCESS || kind == AccessKind.ACCESS_KIND_CLUSTER
                 ? RequiredPermission.of(kind, AccessAction.ACCESS_ACTION_READ)
                 : RequiredPermission.read(kind, event.getNamespace(), names(event, name));
     }
@@ -118,6 +159,7 @@ final class EventSelection {
             case EVENT_KIND_KEY -> AccessKind.ACCESS_KIND_KEYS;
             case EVENT_KIND_SERVICE, EVENT_KIND_HEALTH -> AccessKind.ACCESS_KIND_SERVICES;
             case EVENT_KIND_CONFIG, EVENT_KIND_TRAFFIC -> AccessKind.ACCESS_KIND_CONFIGURATION;
+            case EVENT_KIND_REGION -> AccessKind.ACCESS_KIND_CLUSTER;
             case EVENT_KIND_LOCK -> AccessKind.ACCESS_KIND_LOCKS;
             case EVENT_KIND_ACCESS, EVENT_KIND_UNSPECIFIED, UNRECOGNIZED -> AccessKind.ACCESS_KIND_ACCESS;
         };

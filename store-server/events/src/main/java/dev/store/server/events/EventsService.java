@@ -9,6 +9,7 @@ import dev.store.api.v1.ListEventsResponse;
 import dev.store.api.v1.WatchEventsRequest;
 import dev.store.api.v1.WatchEventsResponse;
 import dev.store.raft.Caller;
+import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.kernel.admission.WorkClass;
 import dev.store.server.kernel.auth.MethodPermission;
@@ -33,10 +34,12 @@ final class EventsService implements BindableService {
     private static final int MAX_STREAMS = 1_000;
 
     private final ServerContext context;
+    private final OperatorChanges changes;
     private final BulkReads reads;
     private final Set<EventStream> streams = ConcurrentHashMap.newKeySet();
 
-    EventsService(ServerContext context) {
+    EventsService(ServerContext context, OperatorChanges changes) {
+        this.changes = changes;
         this.context = context;
         this.reads = new BulkReads(context.reads());
     }
@@ -60,16 +63,25 @@ final class EventsService implements BindableService {
 
     private CompletableFuture<ListEventsResponse> list(Caller caller, ListEventsRequest request) {
         Requests.between("limit", request.getLimit(), 0, MAX_PAGE);
+        Requests.between("skip", request.getSkip(), 0, Integer.MAX_VALUE);
         Requests.revision("before_revision", request.getBeforeRevision());
         EventSelection selection =
                 select(caller, EventsGrpc.getListMethod(), request.getNamespace(), request.getFilter());
         int limit = request.getLimit() == 0 ? DEFAULT_PAGE : request.getLimit();
-        return reads.read(Reads.LOCAL, view -> {
+        return reads.read(request.hasRead() ? request.getRead() : Reads.LOCAL, view -> {
             long newest = request.getBeforeRevision() == 0
                     ? view.revision()
                     : Math.min(view.revision(), request.getBeforeRevision() - 1);
-            return new RecentEvents(context.replica().history(), selection, limit)
-                    .search(newest)
+            EventPage page = new EventPage(selection, limit, newest, request.getSkip());
+            History history = context.replica().history();
+            boolean retainedOnly = request.getFilter().getRetainedOnly();
+            if (!retainedOnly) {
+                new RecentEvents(history, page).search();
+            }
+            if (!page.isFull() && page.next() > 0 && (retainedOnly || page.next() <= history.compactRevision())) {
+                changes.search(page);
+            }
+            return page.response()
                     .setHeader(context.headers().at(view.revision()))
                     .build();
         });

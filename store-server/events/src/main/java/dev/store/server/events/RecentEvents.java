@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ChangeEvent;
-import dev.store.api.v1.ListEventsResponse;
+import dev.store.api.v1.EventFilter;
 import dev.store.raft.keyspace.History;
 import dev.store.raft.keyspace.HistoryQuery;
-import dev.store.raft.keyspace.KeyEvent;
 import dev.store.raft.keyspace.RevisionEvents;
+import dev.store.server.kernel.quota.Namespaces;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -23,7 +23,7 @@ import java.util.TreeMap;
 final class RecentEvents {
     private static final int MAX_ROWS = 40_000;
     private static final long MAX_READ_BYTES = 16 << 20;
-    private static final int MAX_RESPONSE_BYTES = 2 << 20;
+
     private static final int READ_BYTES = 256 << 10;
     private static final int FIRST_WINDOW = 16;
 
@@ -31,60 +31,75 @@ final class RecentEvents {
     private static final int MAX_DENSE_WINDOW = 512;
 
     private final History history;
-    private final EventSelection selection;
-    private final int limit;
-    private final ListEventsResponse.Builder page = ListEventsResponse.newBuilder();
+    private final EventPage page;
     private long readBytes;
     private long readRows;
-    private int responseBytes;
 
-    /** The newest revision that has not been searched yet. */
-    private long next;
-
-    RecentEvents(History history, EventSelection selection, int limit) {
+    RecentEvents(History history, EventPage page) {
         this.history = history;
-        this.selection = selection;
-        this.limit = limit;
+        this.page = page;
     }
 
-    /** Returns a page of the events up to and including a revision. */
-    ListEventsResponse.Builder search(long newest) {
-        next = newest;
+    /** Fills the page with the events up to and including its next revision, and after the compaction revision. */
+    void search() {
         try {
-            searchBackTo(oldest());
+            EventFilter filter = page.selection().filter();
+            if (filter.getUntilMs() != 0) {
+                page.searchedDownTo(firstRevisionAt(filter.getUntilMs()));
+            }
+            long oldest = history.compactRevision() + 1;
+            long last = filter.getSinceMs() == 0 ? oldest : firstRevisionAt(filter.getSinceMs());
+            searchBackTo(last);
+            if (page.next() < last && last > history.compactRevision() + 1) {
+                page.searchedDownTo(1);
+            }
         } catch (StoreException e) {
-            // A compaction during the search ends the page early. The next page starts within the remaining history.
+            // A compaction during the search ends it early. The next page starts within the remaining history.
             if (e.code() != ErrorCode.COMPACTED) {
                 throw e;
             }
         }
-        return page.setNextBeforeRevision(next < oldest() ? 0 : next + 1);
     }
 
-    private long oldest() {
-        return Math.max(1, history.compactRevision());
+    /** The first revision of the remaining history at or after a time, by bisection. Timestamps never fall. */
+    private long firstRevisionAt(long timeMs) {
+        HistoryQuery anyChange = new HistoryQuery(Namespaces.EVERYTHING, true, true, false, 1, 1);
+        long low = history.compactRevision() + 1;
+        long high = page.next() + 1;
+        while (low < high) {
+            long middle = low + (high - low) / 2;
+            // An import can leave revisions out.
+            List<RevisionEvents> found =
+                    history.read(anyChange, middle, null, high - 1).revisions();
+            if (!found.isEmpty() && found.getFirst().events().getFirst().atMs() < timeMs) {
+                low = found.getFirst().revision() + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
     }
 
     private void searchBackTo(long last) {
         // The first window is one revision, so that each page makes progress however large the revisions are.
         long window = 1;
-        while (next >= last && page.getEventsCount() < limit && readBytes < MAX_READ_BYTES && readRows < MAX_ROWS) {
-            long from = Math.max(last, next - window + 1);
+        while (page.next() >= last && !page.isFull() && readBytes < MAX_READ_BYTES && readRows < MAX_ROWS) {
+            long from = Math.max(last, page.next() - window + 1);
             long readBefore = readBytes;
             NavigableMap<Long, List<ChangeEvent>> found = new TreeMap<>();
-            boolean complete = read(from, next, found);
+            boolean complete = read(from, page.next(), found);
             if (!complete && window > 1) {
                 window = Math.max(MAX_DENSE_WINDOW, window / 8);
                 continue;
             }
             for (List<ChangeEvent> revision : found.descendingMap().values()) {
-                if (!add(revision)) {
+                if (!page.add(revision)) {
                     return;
                 }
             }
-            next = from - 1;
+            page.searchedDownTo(from);
             if (!complete) {
-                page.setTruncated(true);
+                page.truncate();
             }
             if (readBytes - readBefore < READ_BYTES) {
                 window = Math.max(FIRST_WINDOW, window * 2);
@@ -94,7 +109,7 @@ final class RecentEvents {
 
     /** Collects the selected events of a window by revision. Returns false if the window was not read to its end. */
     private boolean read(long from, long through, NavigableMap<Long, List<ChangeEvent>> found) {
-        HistoryQuery query = new HistoryQuery(selection.range(), true, true, true, READ_BYTES, READ_BYTES);
+        HistoryQuery query = new HistoryQuery(page.selection().range(), true, true, true, READ_BYTES, READ_BYTES);
         SideEffectFilter sideEffects = new SideEffectFilter();
         long start = from;
         ByteString after = null;
@@ -110,13 +125,7 @@ final class RecentEvents {
             }
             for (RevisionEvents revision : part.revisions()) {
                 readBytes += revision.sizeBytes();
-                for (KeyEvent change : revision.events()) {
-                    ChangeEvent event = EventDecoder.decode(change);
-                    if (event != null) {
-                        sideEffects.add(event);
-                    }
-                }
-                collect(sideEffects.take(revision.revision() <= part.throughRevision()), found);
+                collect(sideEffects.decode(revision, part), found);
             }
             after = part.resumeAfterKey();
             if (after == null && part.throughRevision() < start) {
@@ -129,34 +138,13 @@ final class RecentEvents {
 
     private void collect(List<ChangeEvent> events, NavigableMap<Long, List<ChangeEvent>> found) {
         for (ChangeEvent event : events) {
-            if (selection.includes(event)) {
+            if (page.wants(event)) {
                 List<ChangeEvent> same = found.computeIfAbsent(event.getRevision(), revision -> new ArrayList<>());
                 // One more than the limit shows that the revision does not fit.
-                if (same.size() <= limit) {
+                if (same.size() <= page.limit()) {
                     same.add(event);
                 }
             }
         }
-    }
-
-    /** Adds the events of one revision, and returns false if the page is full. Only the first revision of a page is cut. */
-    private boolean add(List<ChangeEvent> events) {
-        long revision = events.get(0).getRevision();
-        int bytes = events.stream().mapToInt(ChangeEvent::getSerializedSize).sum();
-        if (page.getEventsCount() > 0
-                && (page.getEventsCount() + events.size() > limit || responseBytes + bytes > MAX_RESPONSE_BYTES)) {
-            next = revision;
-            return false;
-        }
-        next = revision - 1;
-        for (ChangeEvent event : events) {
-            if (page.getEventsCount() == limit || responseBytes > MAX_RESPONSE_BYTES) {
-                page.setTruncated(true);
-                return false;
-            }
-            page.addEvents(event);
-            responseBytes += event.getSerializedSize();
-        }
-        return true;
     }
 }

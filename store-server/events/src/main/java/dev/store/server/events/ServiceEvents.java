@@ -19,32 +19,41 @@ final class ServiceEvents {
     private static final int OUTPUT_CHARS = 256;
 
     /** The check whose record exists while an instance misses its heartbeats. */
-    private static final String HEARTBEAT = "heartbeat";
+    static final String HEARTBEAT = "heartbeat";
 
     private ServiceEvents() {}
 
     /** Returns null if an instance was registered again without a change. */
     static ChangeEvent.@Nullable Builder instance(StoredChange change) throws InvalidProtocolBufferException {
         List<String> key = change.parts(3);
-        Instance instance = InstanceRecord.parseFrom(change.value()).getInstance();
+        InstanceRecord record = InstanceRecord.parseFrom(change.value());
+        Instance instance = record.getInstance();
         ChangeEvent.Builder event =
                 change.event(EventKind.EVENT_KIND_SERVICE, key.get(0)).setPart("instance");
         ChangeEvent.InstanceDetails.Builder details =
                 details(key).setAddress(instance.getAddress()).setWeight(instance.getWeight());
         if (!change.isDelete() && change.hasPrevious()) {
-            Instance before = InstanceRecord.parseFrom(change.previous()).getInstance();
-            if (before.equals(instance)) {
+            InstanceRecord previous = InstanceRecord.parseFrom(change.previous());
+            Instance before = previous.getInstance();
+            event.setRetained(!previous.getOverride().equals(record.getOverride()));
+            if (before.equals(instance) && !event.getRetained()) {
                 return null;
             }
-            if (before.getDraining() != instance.getDraining()) {
-                event.setAction(
-                        instance.getDraining() ? EventAction.EVENT_ACTION_DRAINED : EventAction.EVENT_ACTION_UNDRAINED);
+            // An operator can drain an instance that already drains itself.
+            if (previous.getOverride().getDraining() != record.getOverride().getDraining()) {
+                event.setAction(drainAction(record.getOverride().getDraining()));
+            } else if (before.getDraining() != instance.getDraining()) {
+                event.setAction(drainAction(instance.getDraining()));
             }
             if (before.getWeight() != instance.getWeight()) {
                 details.setPreviousWeight(before.getWeight());
             }
         }
         return event.setInstance(details);
+    }
+
+    private static EventAction drainAction(boolean draining) {
+        return draining ? EventAction.EVENT_ACTION_DRAINED : EventAction.EVENT_ACTION_UNDRAINED;
     }
 
     /**
@@ -65,10 +74,11 @@ final class ServiceEvents {
             if (!change.isCreate() && result.getSinceMs() != 0) {
                 return null;
             }
-            details.setStatus(result.getStatus()).setOutput(shortened(result.getOutput()));
+            details.setStatus(result.getStatus()).setOutput(EventSummary.shortened(result.getOutput(), OUTPUT_CHARS));
         }
         return change.event(EventKind.EVENT_KIND_HEALTH, key.get(0))
                 .setAction(EventAction.EVENT_ACTION_UPDATED)
+                .setReason(details.getStatus() == HealthStatus.HEALTH_STATUS_PASSING ? "" : details.getOutput())
                 .setInstance(details);
     }
 
@@ -76,6 +86,7 @@ final class ServiceEvents {
     static ChangeEvent.@Nullable Builder service(StoredChange change) throws InvalidProtocolBufferException {
         ChangeEvent.Builder event =
                 change.event(EventKind.EVENT_KIND_SERVICE, change.parts(1).get(0));
+        event.setRetained(true);
         if (change.isDelete()) {
             return event;
         }
@@ -85,9 +96,18 @@ final class ServiceEvents {
         if (!comparable || now.equals(before)) {
             return null;
         }
-        boolean samePolicy = now.hasPolicy() && now.getPolicy().equals(before.getPolicy());
-        String move = now.hasFailover() ? describe(now.getFailover()) : "return from failover";
-        return event.setAction(EventAction.EVENT_ACTION_UPDATED).setPart(samePolicy ? move : "policy");
+        event.setAction(EventAction.EVENT_ACTION_UPDATED);
+        if (!now.hasPolicy() || !now.getPolicy().equals(before.getPolicy())) {
+            return event.setPart("policy").setSummary(FieldChanges.of(before.getPolicy(), now.getPolicy()));
+        }
+        if (!now.hasFailover()) {
+            return event.setPart("return from failover");
+        }
+        return event.setPart(describe(now.getFailover()))
+                .setReason(
+                        now.getFailover().getEvacuation()
+                                ? "the region is evacuated"
+                                : "too few local instances are healthy");
     }
 
     private static String describe(ServiceFailover failover) {
@@ -100,11 +120,5 @@ final class ServiceEvents {
 
     private static ChangeEvent.InstanceDetails.Builder details(List<String> key) {
         return ChangeEvent.InstanceDetails.newBuilder().setNode(key.get(1)).setId(key.get(2));
-    }
-
-    private static String shortened(String output) {
-        return output.codePointCount(0, output.length()) <= OUTPUT_CHARS
-                ? output
-                : output.substring(0, output.offsetByCodePoints(0, OUTPUT_CHARS));
     }
 }

@@ -5,6 +5,9 @@ import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ConfigReview;
 import dev.store.api.v1.EventAction;
 import dev.store.api.v1.EventKind;
+import dev.store.raft.keyspace.History;
+import dev.store.raft.keyspace.KeyEvent;
+import dev.store.raft.keyspace.RevisionEvents;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -38,6 +41,17 @@ final class SideEffectFilter {
     private final Map<Long, ConfigReview> approvals = new HashMap<>();
 
     private List<ChangeEvent> pending = new ArrayList<>();
+
+    /** Returns the events of a revision, or of the part of it that a page of the history has. */
+    List<ChangeEvent> decode(RevisionEvents revision, History.HistoryPage page) {
+        for (KeyEvent change : revision.events()) {
+            ChangeEvent event = EventDecoder.decode(change);
+            if (event != null) {
+                add(event);
+            }
+        }
+        return take(revision.revision() <= page.throughRevision());
+    }
 
     void add(ChangeEvent event) {
         if (isCause(event)) {

@@ -172,9 +172,7 @@ class EventsTest {
                 .compact(CompactRequest.newBuilder().setRevision(last).build());
         assertThatThrownBy(() -> watch(root, WatchEventsRequest.newBuilder().setStartRevision(first)))
                 .hasMessageContaining("OUT_OF_RANGE");
-        assertThat(list(root, ListEventsRequest.newBuilder()).getEventsList())
-                .extracting(ChangeEvent::getName)
-                .containsExactly("c");
+        assertThat(list(root, ListEventsRequest.newBuilder()).getEventsList()).isEmpty();
     }
 
     @Test

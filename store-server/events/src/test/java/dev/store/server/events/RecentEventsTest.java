@@ -25,7 +25,11 @@ class RecentEventsTest implements History {
     void oneCallFindsTheNewestEventsOfAQuietNamespace() {
         EventSelection selection = new EventSelection("quiet", EventFilter.getDefaultInstance(), permission -> true);
 
-        ListEventsResponse.Builder page = new RecentEvents(this, selection, 3).search(currentRevision());
+        EventPage found = new EventPage(selection, 3, currentRevision(), 0);
+
+        new RecentEvents(this, found).search();
+
+        ListEventsResponse.Builder page = found.response();
 
         assertThat(page.getEventsList())
                 .extracting(ChangeEvent::getRevision)

@@ -8,6 +8,7 @@ import dev.store.server.kernel.settings.ServerSettings;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * A running part of a {@link Feature}: a service such as discovery or locks, or a protocol adapter for another system. The node treats
@@ -44,6 +45,11 @@ public interface ServerModule {
      */
     default List<MemoryUse> memory() {
         return List.of();
+    }
+
+    /** Saves what the module needs from the history up to a revision. This member proposes its compaction only if that succeeds. */
+    default CompletableFuture<?> beforeCompaction(long revision) {
+        return CompletableFuture.completedFuture(null);
     }
 
     /** Adds the module's Prometheus metrics, see {@link dev.store.server.kernel.metrics.MetricsSource}. */

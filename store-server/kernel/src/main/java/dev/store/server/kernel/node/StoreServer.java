@@ -54,6 +54,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -347,7 +348,8 @@ public final class StoreServer implements AutoCloseable {
         Records records = new Records(replica, reading, feed, settings.peer().readTimeout());
         Quotas quotas = new Quotas(replica, reading, threads.background(), System::nanoTime);
         feed.setListener(quotas);
-        replica.guard(quotas::check);
+        replica.guard(command ->
+                command.hasCompact() ? beforeCompaction(command.getCompact().getRevision()) : quotas.check(command));
         ObservedDenials.connect(replica, authorizer);
         return new ServerContext(
                 settings,
@@ -371,6 +373,12 @@ public final class StoreServer implements AutoCloseable {
                         threads.retentionClock()::nanoTime,
                         threads.retentionClock()::millis,
                         this::revisionIfReady));
+    }
+
+    private CompletableFuture<Void> beforeCompaction(long revision) {
+        return CompletableFuture.allOf(modules.stream()
+                .map(module -> module.beforeCompaction(revision))
+                .toArray(CompletableFuture<?>[]::new));
     }
 
     private long revisionIfReady() {

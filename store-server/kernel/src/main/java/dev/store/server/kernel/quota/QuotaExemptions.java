@@ -42,7 +42,7 @@ final class QuotaExemptions {
         return put.getKeepValue()
                 || switch (kind(put)) {
                     case USER, ROLE, TOKEN, LOGIN, ACCESS_MODE, QUOTA, ORIGIN, KEYRING -> true;
-                    case REGION_LINK, REGION_IMPORT, REGION_HOME, EVACUATION, CONFIG_USE -> true;
+                    case REGION_LINK, REGION_IMPORT, REGION_HOME, EVACUATION, CONFIG_USE, EVENT -> true;
                     default -> false;
                 };
     }

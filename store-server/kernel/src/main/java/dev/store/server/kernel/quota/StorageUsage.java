@@ -25,6 +25,7 @@ record StorageUsage(long keys, long bytes) {
         if (present == null
                 || kind == RecordKind.VERSION_FLOORS.letter()
                 || kind == RecordKind.CONFIG_USE.letter()
+                || kind == RecordKind.EVENT.letter()
                 || outlivesInstances(kind, present)) {
             return NONE;
         }
