@@ -204,6 +204,12 @@ class WebApplicationTest {
 
         Files.delete(disk);
         Poll.until(out);
+        // The details of this indicator have the path.
+        Poll.until(() -> assertThat(operator.resolve(ServiceQuery.of("orders").every()).join().instances().stream()
+                        .flatMap(instance -> instance.checks().stream())
+                        .filter(check -> check.name().equals("health")))
+                .extracting(check -> check.output())
+                .containsExactly("the actuator's health is DOWN: diskSpace is DOWN"));
         Files.createDirectory(disk);
         Poll.until(in);
     }

@@ -1,6 +1,5 @@
 package dev.store.spring.discovery;
 
-import dev.store.api.discovery.Health;
 import dev.store.api.error.GrpcErrors;
 import dev.store.api.error.StoreException;
 import java.time.Duration;
@@ -82,7 +81,7 @@ final class AutoRegistration
         }
         registry.setReady(accepting && live);
         if (health != null) {
-            registry.setHealth(Health.CRITICAL);
+            registry.setHealth(ActuatorHealth.Result.NOT_READ);
         }
         try {
             registry.register(own);

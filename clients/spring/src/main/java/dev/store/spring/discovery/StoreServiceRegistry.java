@@ -1,7 +1,6 @@
 package dev.store.spring.discovery;
 
 import dev.store.api.client.StoreClient;
-import dev.store.api.discovery.Health;
 import dev.store.api.discovery.RegisteredInstance;
 import dev.store.api.discovery.Registration;
 import java.util.List;
@@ -28,12 +27,12 @@ public final class StoreServiceRegistry implements ServiceRegistry<OwnRegistrati
     private volatile boolean ready = true;
 
     /** Null if the instance has no health check. */
-    private volatile @Nullable Health health;
+    private volatile ActuatorHealth.@Nullable Result health;
 
     // What the cluster has confirmed; null if that is unknown. Guarded by this.
     private @Nullable RegisteredInstance instance;
     private @Nullable Boolean sentDraining;
-    private @Nullable Health sentHealth;
+    private ActuatorHealth.@Nullable Result sentHealth;
 
     StoreServiceRegistry(StoreClient client) {
         this.client = client;
@@ -51,7 +50,7 @@ public final class StoreServiceRegistry implements ServiceRegistry<OwnRegistrati
         this.ready = ready;
     }
 
-    void setHealth(Health health) {
+    void setHealth(ActuatorHealth.Result health) {
         this.health = health;
     }
 
@@ -62,7 +61,7 @@ public final class StoreServiceRegistry implements ServiceRegistry<OwnRegistrati
             return;
         }
         boolean draining = !ready || !status.equals(UP);
-        Health now = health;
+        ActuatorHealth.Result now = health;
         RegisteredInstance registered = instance;
         if (registered == null || !Objects.equals(sentDraining, draining)) {
             sentDraining = null;
@@ -79,11 +78,9 @@ public final class StoreServiceRegistry implements ServiceRegistry<OwnRegistrati
             }
             sentDraining = draining;
         }
-        if (now != null && now != sentHealth && !draining) {
+        if (now != null && !now.equals(sentHealth) && !draining) {
             sentHealth = null;
-            registered
-                    .report(CHECK, now, now == Health.PASSING ? "" : "the actuator's health is not UP")
-                    .join();
+            registered.report(CHECK, now.status(), now.output()).join();
             sentHealth = now;
         }
     }
