@@ -353,6 +353,15 @@ public final class Limits {
     /** Most subscribers of a service that are named for each level of support of traffic policies. */
     public static final int TRAFFIC_NAMED_SUBSCRIBERS = 20;
 
+    /** The most groups of callers in the description of a service. */
+    public static final int SERVICE_LISTED_CALLERS = 1_000;
+
+    /** The most bytes of failing checks in the description of a service. */
+    public static final int SERVICE_LISTED_CHECK_BYTES = 2 << 20;
+
+    /** The most bytes of configuration versions that one member adds to the description of a service. */
+    public static final int SERVICE_LISTED_VERSION_BYTES = 2 << 20;
+
     /** Most services that one watch of traffic policies names. */
     public static final int TRAFFIC_WATCH_SERVICES = 1_000;
 

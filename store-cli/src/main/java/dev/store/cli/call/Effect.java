@@ -30,7 +30,7 @@ enum Effect {
             Quotas/ListQuotas
             Regions/Status
             Review/Get Review/List Review/ListRules
-            Traffic/Explain Traffic/Get Traffic/Subscribers
+            Traffic/DescribeService Traffic/Explain Traffic/Get Traffic/Subscribers
             Xds/Bootstrap Xds/Dump Xds/ListClients Xds/Rollout
             Znodes/Get
             """);

@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
             "Examples:",
             "  store service register payments 10.0.0.7:8080 --ttl 15s -- ./payments",
             "  store service list",
+            "  store service show payments",
             "  store service resolve payments",
             "  store service watch payments",
             "  store service drain payments host-1 8080",
@@ -33,6 +34,7 @@ public final class ServiceCommands extends GroupCommand {
                 .add("register", ServiceRegister::new)
                 .add("deregister", ServiceDeregister::new)
                 .add("list", ServiceList::new)
+                .add("show", ServiceShow::new)
                 .add("resolve", ServiceResolve::new)
                 .add("watch", ServiceWatchCommand::new)
                 .add("drain", ServiceDrain::new)

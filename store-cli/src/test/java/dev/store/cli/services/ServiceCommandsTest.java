@@ -3,12 +3,14 @@ package dev.store.cli.services;
 import static dev.store.cli.ScriptedMember.unary;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.TextFormat;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.Balancing;
 import dev.store.api.v1.CheckState;
 import dev.store.api.v1.DeregisterRequest;
 import dev.store.api.v1.DeregisterResponse;
+import dev.store.api.v1.DescribeServiceResponse;
 import dev.store.api.v1.DiscoveryGrpc;
 import dev.store.api.v1.ForgetServiceRequest;
 import dev.store.api.v1.ForgetServiceResponse;
@@ -28,6 +30,7 @@ import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.SetPolicyRequest;
 import dev.store.api.v1.SetPolicyResponse;
 import dev.store.api.v1.SubscriptionUpdate;
+import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.UpdateCheckRequest;
 import dev.store.api.v1.UpdateCheckResponse;
 import dev.store.api.v1.UpdateInstanceRequest;
@@ -109,6 +112,49 @@ class ServiceCommandsTest {
             assertThat(request.getStatusesList()).containsExactly(HealthStatus.HEALTH_STATUS_CRITICAL);
             assertThat(request.getMetadataMap()).isEqualTo(Map.of("a", "b"));
             assertThat(request.hasRead()).isFalse();
+        }
+    }
+
+    @Test
+    void showPrintsTheSharesTheFailingChecksTheVersionsAndTheCallers() throws IOException {
+        DescribeServiceResponse response = TextFormat.parse("""
+                region: 'eu' summary {} caller_count: 2 omissions: 'no response from n3'
+                calls {balancing: BALANCING_ROUND_ROBIN called_instances: 1 failover {target: 'us' reason: 'calls go to us'}}
+                instances {node: 'h1' id: '1' status: HEALTH_STATUS_CRITICAL reason: 'it is critical'
+                           failing_checks {name: 'health' status: HEALTH_STATUS_CRITICAL output: 'db is DOWN'}}
+                instances {node: 'us/h2' id: '1' status: HEALTH_STATUS_PASSING source: 'us' called: true percent: 33.333}
+                alternatives {name: 'us' in_use: true healthy: 1}
+                configuration {key {group: 'pay' name: 'fees'} running_version: 3 meant_version: 3
+                               origin {region: 'us' version: 4} instances: 'h1/1'}
+                callers {identity {principal: 'orders' address: '10.0.0.9'} count: 2}
+                """, DescribeServiceResponse.class);
+        try (ScriptedMember member =
+                ScriptedMember.start(unary(TrafficGrpc.getDescribeServiceMethod(), _ -> response))) {
+            CommandRun run = CommandRun.against(member.endpoint()).run("service", "show", "pay");
+
+            assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
+            assertThat(run.out().replaceAll(" +", " "))
+                    .startsWith("pay in eu: 1 of 2 instances get calls; balancing: round-robin; callers: 2")
+                    .contains("failover: calls go to us", "0% it is critical", "33.3%", "db is DOWN", "us gets calls 1")
+                    .contains("pay/fees 3 (4 in us) 3 h1/1", "orders 10.0.0.9 2");
+            assertThat(run.err()).contains("no response from n3");
+            assertThat(CommandRun.against(member.endpoint())
+                            .run("service", "show", "pay", "-o", "json")
+                            .out())
+                    .contains("\"failover\":\"us\"", "\"output\":\"db is DOWN\"", "\"home_version\":4");
+        }
+    }
+
+    @Test
+    void showFailsForAnUnknownService() throws IOException {
+        DescribeServiceResponse nothing =
+                TextFormat.parse("calls {failing_percent: 100}", DescribeServiceResponse.class);
+        try (ScriptedMember member =
+                ScriptedMember.start(unary(TrafficGrpc.getDescribeServiceMethod(), _ -> nothing))) {
+            CommandRun run = CommandRun.against(member.endpoint()).run("service", "show", "pay");
+
+            assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
+            assertThat(run.err()).contains("no such service: pay");
         }
     }
 

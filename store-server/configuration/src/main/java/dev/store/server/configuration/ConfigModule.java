@@ -16,6 +16,7 @@ import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.delivery.ChangeEncoder;
 import dev.store.server.configuration.delivery.ConfigDelivery;
 import dev.store.server.configuration.delivery.InstanceHealth;
+import dev.store.server.configuration.delivery.InstanceVersions;
 import dev.store.server.configuration.delivery.RolloutStatusCollector;
 import dev.store.server.configuration.delivery.SharedResolutions;
 import dev.store.server.configuration.delivery.SubscriberContext;
@@ -90,6 +91,11 @@ public final class ConfigModule implements ServerModule {
     /** What the calls of this module share. Available once the module is open. */
     public ConfigContext context() {
         return Objects.requireNonNull(shared);
+    }
+
+    /** The versions that the instances of services run. */
+    public InstanceVersions instanceVersions() {
+        return new InstanceVersions(subscriptions, view);
     }
 
     /** Returns this module's content parser, for other modules to use. */

@@ -21,6 +21,7 @@ import dev.store.server.discovery.regions.RegionView;
 import dev.store.server.discovery.registry.Heartbeats;
 import dev.store.server.discovery.registry.InstanceReaper;
 import dev.store.server.discovery.registry.LeftoverExpiry;
+import dev.store.server.discovery.registry.OperatorChanges;
 import dev.store.server.discovery.registry.RegistryWriter;
 import dev.store.server.discovery.registry.ServiceRegistry;
 import dev.store.server.discovery.request.ActiveCheckValidator;
@@ -50,7 +51,7 @@ public final class DiscoveryModule implements ServerModule {
     private final HostResolver names = new HostResolver(InetAddress::getAllByName, System::nanoTime);
 
     private volatile @Nullable ServiceWatches watches;
-    private volatile @Nullable InstanceWriter writer;
+    private volatile @Nullable ServiceRegistry registry;
 
     private final RegionView regions;
     private final CopyProgress progress;
@@ -82,7 +83,12 @@ public final class DiscoveryModule implements ServerModule {
 
     /** Write access for the jobs of other modules. Available once the module is open. */
     public InstanceWriter writer() {
-        return Objects.requireNonNull(writer);
+        return new RegistryWriter(Objects.requireNonNull(registry));
+    }
+
+    /** Plans and makes the changes of operators. Available once the module is open. */
+    public OperatorChanges operatorChanges() {
+        return new OperatorChanges(Objects.requireNonNull(registry));
     }
 
     @Override
@@ -93,7 +99,7 @@ public final class DiscoveryModule implements ServerModule {
     @Override
     public void open(ServerContext context, Ports ports) {
         ServiceRegistry registry = new ServiceRegistry(context.replica(), context.records(), view);
-        writer = new RegistryWriter(registry);
+        this.registry = registry;
         ActiveCheckValidator checks =
                 new ActiveCheckValidator(context.settings().get(ChecksSettings.class));
 

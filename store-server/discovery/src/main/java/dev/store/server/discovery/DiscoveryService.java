@@ -21,6 +21,7 @@ import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.RegisterResponse;
 import dev.store.api.v1.ResolveRequest;
 import dev.store.api.v1.ResolveResponse;
+import dev.store.api.v1.ServiceSummary;
 import dev.store.api.v1.SetPolicyRequest;
 import dev.store.api.v1.SetPolicyResponse;
 import dev.store.api.v1.UpdateCheckRequest;
@@ -46,6 +47,7 @@ import dev.store.server.discovery.view.InstanceSelection;
 import dev.store.server.discovery.view.LiveInstance;
 import dev.store.server.discovery.view.OverrideTable;
 import dev.store.server.discovery.view.ServiceSnapshot;
+import dev.store.server.discovery.view.ServiceView;
 import dev.store.server.kernel.admission.WorkClass;
 import dev.store.server.kernel.auth.Authorizer;
 import dev.store.server.kernel.auth.MethodPermission;
@@ -57,6 +59,9 @@ import dev.store.server.kernel.stream.SlowConsumerDetector;
 import dev.store.server.kernel.subscription.SingleSubscriptionStream;
 import io.grpc.ServerServiceDefinition;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -315,29 +320,51 @@ final class DiscoveryService {
 
     private ListServicesResponse list(Caller caller, ListServicesRequest request, long revision) {
         int limit = request.getLimit() == 0 ? Limits.PAGE_ENTRIES : request.getLimit();
-        boolean inside = request.getAfter().compareTo(request.getPrefix()) >= 0;
         ListServicesResponse.Builder response = ListServicesResponse.newBuilder();
         long shown = revision;
-        for (ServiceSnapshot service : registry.view()
-                .services(caller.namespace())
-                .tailMap(
-                        inside ? request.getAfter() : request.getPrefix(),
-                        !inside || request.getAfter().isEmpty())
-                .values()) {
-            if (!service.name().startsWith(request.getPrefix())) {
-                break;
-            }
-            if (request.getReadableOnly() && !mayRead(authorizer, caller, service.name())) {
+        String last = "";
+        Iterator<ServiceSummary> all =
+                request.getCopies() ? copies(caller.namespace(), request) : local(caller.namespace(), request);
+        while (all.hasNext()) {
+            ServiceSummary service = all.next();
+            if (request.getReadableOnly() && !mayRead(authorizer, caller, service.getService())) {
                 continue;
             }
-            if (response.getServicesCount() == limit) {
+            if (response.getServicesCount() >= limit && !service.getService().equals(last)) {
                 response.setMore(true);
                 break;
             }
-            response.addServices(service.summary());
-            shown = Math.max(shown, service.lastChange());
+            response.addServices(service);
+            last = service.getService();
+            shown = Math.max(shown, service.getLastChangeRevision());
         }
         return response.setHeader(headers.at(shown)).build();
+    }
+
+    private Iterator<ServiceSummary> local(String namespace, ListServicesRequest request) {
+        boolean inside = request.getAfter().compareTo(request.getPrefix()) >= 0;
+        Collection<ServiceSnapshot> rest = registry.view()
+                .services(namespace)
+                .tailMap(
+                        inside ? request.getAfter() : request.getPrefix(),
+                        !inside || request.getAfter().isEmpty())
+                .values();
+        return rest.stream()
+                .takeWhile(service -> service.name().startsWith(request.getPrefix()))
+                .map(ServiceSnapshot::summary)
+                .iterator();
+    }
+
+    private Iterator<ServiceSummary> copies(String namespace, ListServicesRequest request) {
+        ServiceView view = registry.view();
+        return view.copiedRegions(namespace).stream()
+                .flatMap(region -> view.copies(namespace, region).values().stream()
+                        .filter(copy -> copy.name().startsWith(request.getPrefix())
+                                && copy.name().compareTo(request.getAfter()) > 0)
+                        .map(copy ->
+                                copy.summary().toBuilder().setFromRegion(region).build()))
+                .sorted(Comparator.comparing(ServiceSummary::getService).thenComparing(ServiceSummary::getFromRegion))
+                .iterator();
     }
 
     static boolean mayRead(Authorizer authorizer, Caller caller, String service) {

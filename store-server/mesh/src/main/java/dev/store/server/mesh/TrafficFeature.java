@@ -34,7 +34,8 @@ public final class TrafficFeature implements Feature {
         configuration.addRule(
                 new PolicyPublication(policyParser, policies, known, gateways::claimHeaders, certificates::aliases));
         configuration.addRule(new GatewayPublication(gatewayParser, gateways, certificates, policies, known));
-        node.add(new TrafficModule(policyParser, policies, called));
+        node.add(new TrafficModule(
+                policyParser, policies, node.get(DiscoveryModule.class), configuration.instanceVersions()));
         node.add(new GatewayModule(gatewayParser, gateways, certificates, policies, called));
     }
 }

@@ -232,6 +232,13 @@ final class ConfigSubscriberState {
         return sent.get(name);
     }
 
+    /** The entries that it has got, and those that their placeholders use. */
+    Set<EntryName> received() {
+        Set<EntryName> names = new HashSet<>(sent.keySet());
+        names.addAll(used == null ? List.of() : used.names());
+        return names;
+    }
+
     void sent(EntryName name, long version) {
         sent.put(name, version);
     }

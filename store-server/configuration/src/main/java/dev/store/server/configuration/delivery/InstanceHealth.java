@@ -13,16 +13,19 @@ import java.util.List;
 
 /** Looks up the health of a subscriber in the service registry, where its id is SERVICE/NODE/ID. */
 public record InstanceHealth(ServiceView services) {
-    /** A subscriber chooses its own id, so it gets the health only of a service that it could also look at, or register in. */
+    /** A subscriber chooses its own id, so it counts as an instance only of a service that it could also look at, or register in. */
+    static boolean mayBelongTo(ConfigSubscriberState subscriber, String service) {
+        return subscriber.allows(new RequiredPermission(
+                List.of(AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_WRITE),
+                AccessKind.ACCESS_KIND_SERVICES,
+                subscriber.namespace(),
+                NameRange.of(service)));
+    }
+
     ConfigHealth of(ConfigSubscriberState subscriber) {
         String id = subscriber.instance().id();
         String service = HealthGate.service(id);
-        if (service.isEmpty()
-                || !subscriber.allows(new RequiredPermission(
-                        List.of(AccessAction.ACCESS_ACTION_READ, AccessAction.ACCESS_ACTION_WRITE),
-                        AccessKind.ACCESS_KIND_SERVICES,
-                        subscriber.namespace(),
-                        NameRange.of(service)))) {
+        if (service.isEmpty() || !mayBelongTo(subscriber, service)) {
             return ConfigHealth.CONFIG_HEALTH_UNSPECIFIED;
         }
         // The node and the id can contain slashes themselves.

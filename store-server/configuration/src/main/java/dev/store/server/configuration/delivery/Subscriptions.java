@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Indexes this member's configuration subscribers by entry and group. The thread that updates the in-memory view only
@@ -35,7 +36,7 @@ import java.util.function.BinaryOperator;
  */
 public final class Subscriptions implements ConfigView.Listener {
     /** Orders the rows of one instance, so that a rejection or a lag is never hidden by a better row. */
-    private static final Comparator<ConfigReceipt> WORSE = Comparator.<ConfigReceipt, Boolean>comparing(
+    static final Comparator<ConfigReceipt> WORSE = Comparator.<ConfigReceipt, Boolean>comparing(
                     row -> !row.getFailure().isEmpty() && !row.getFailure().equals(Receipts.NEEDS_RESTART))
             .thenComparing(row -> !row.getFailure().isEmpty())
             .thenComparing(row -> row.getRunningVersion() != row.getMeantVersion());
@@ -151,6 +152,11 @@ public final class Subscriptions implements ConfigView.Listener {
         union.addAll(namespace);
         union.addAll(using);
         return union;
+    }
+
+    /** All subscribers of this member. */
+    Stream<ConfigSubscriberState> stream() {
+        return all.stream();
     }
 
     /** The rollout status of an entry for this member's subscribers. */

@@ -123,8 +123,8 @@ final class OverrideEdit {
         return merged.build();
     }
 
-    /** Writes the instance and the settings. */
-    RecordCommand put(RecordCommand command, Instance own, String registration) {
+    /** The record of the instance with the settings. */
+    InstanceRecord record(Instance own, String registration) {
         InstanceRecord.Builder record = InstanceRecord.newBuilder()
                 .setInstance(merged(own))
                 .setRegistration(registration)
@@ -133,6 +133,11 @@ final class OverrideEdit {
         if (!isEmpty()) {
             record.setOverride(next.getSettings());
         }
+        return record.build();
+    }
+
+    /** Writes the instance and the settings. */
+    RecordCommand put(RecordCommand command, Instance own, String registration) {
         command.whenModifiedAt(key.overrideRecord(), stored.revision());
         if (move != null) {
             move.accept(command);
@@ -140,7 +145,7 @@ final class OverrideEdit {
         if (isChanged()) {
             write(command);
         }
-        return command.put(key.instanceRecord(), record.build());
+        return command.put(key.instanceRecord(), record(own, registration));
     }
 
     /**

@@ -4,7 +4,6 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.raft.Caller;
-import dev.store.raft.v1.Command;
 import dev.store.server.discovery.request.InstanceKey;
 import dev.store.server.discovery.view.ServiceSnapshot;
 import dev.store.server.kernel.records.RecordCommand;
@@ -44,12 +43,11 @@ final class ServiceDeletion {
     }
 
     /** Deletes the service, unless it has instances or a policy that is newer than the revision that was checked. */
-    static Command command(Caller caller, String service, long checkedRevision) {
+    static RecordCommand command(Caller caller, String service, long checkedRevision) {
         return RecordCommand.by(caller)
                 .whenNoneStartsWith(InstanceKey.instanceRecords(service))
                 .whenNotPutAfter(InstanceKey.serviceRecord(service), checkedRevision)
-                .delete(InstanceKey.serviceRecord(service))
-                .build();
+                .delete(InstanceKey.serviceRecord(service));
     }
 
     static StoreException conflict(String service) {

@@ -19,6 +19,7 @@ import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.CheckRecord;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
+import dev.store.raft.v1.InstanceRecord;
 import dev.store.raft.v1.RenewedLease;
 import dev.store.raft.v1.ServiceRecord;
 import dev.store.server.discovery.directory.Instances;
@@ -219,23 +220,32 @@ public final class ServiceRegistry {
         AtomicBoolean stillDraining = new AtomicBoolean();
         return attempt(caller, key, live -> {
                     requireRegistration(live, change.getRef().getRegistration());
-                    if (change.hasWeight() && change.getWeight() == 0) {
-                        // A weight of 0 would select the default of 100, the opposite of what the caller
-                        // intends.
-                        throw InstanceRequests.invalid(
-                                "weight", "0", "1 to " + Limits.INSTANCE_WEIGHT + "; drain keeps callers away");
-                    }
-                    Instance changed = changed(live.instance(), change);
-                    InstanceRequests.instance(changed);
-                    OverrideEdit override = override(caller, key);
-                    RecordCommand command =
-                            RecordCommand.by(caller).whenModifiedAt(key.instanceRecord(), live.modRevision());
-                    Instance own = override.update(change, live, changed);
-                    stillDraining.set(own.getDraining() && !changed.getDraining());
-                    return Optional.of(
-                            override.put(command, own, live.registration()).build());
+                    InstanceUpdate update = planUpdate(caller, live, change);
+                    stillDraining.set(update.stillDraining());
+                    return Optional.of(update.command().build());
                 })
                 .thenApply(result -> new Updated(result.orElseThrow().getRevision(), stillDraining.get()));
+    }
+
+    /** The command of an update, and the record that it writes. */
+    record InstanceUpdate(RecordCommand command, InstanceRecord written, boolean stillDraining) {}
+
+    InstanceUpdate planUpdate(Caller caller, LiveInstance live, UpdateInstanceRequest change) {
+        if (change.hasWeight() && change.getWeight() == 0) {
+            // A weight of 0 would select the default of 100, the opposite of what the caller intends.
+            throw InstanceRequests.invalid(
+                    "weight", "0", "1 to " + Limits.INSTANCE_WEIGHT + "; drain keeps callers away");
+        }
+        Instance changed = changed(live.instance(), change);
+        InstanceRequests.instance(changed);
+        OverrideEdit override = override(caller, live.key());
+        RecordCommand command =
+                RecordCommand.by(caller).whenModifiedAt(live.key().instanceRecord(), live.modRevision());
+        Instance own = override.update(change, live, changed);
+        return new InstanceUpdate(
+                override.put(command, own, live.registration()),
+                override.record(own, live.registration()),
+                own.getDraining() && !changed.getDraining());
     }
 
     private static Instance changed(Instance present, UpdateInstanceRequest change) {
@@ -367,7 +377,8 @@ public final class ServiceRegistry {
         return records.fresh(ReadOptions.getDefaultInstance())
                 .thenCompose(revision -> {
                     ServiceDeletion.requireNoFailover(view.service(caller.namespace(), service));
-                    return records.commitAndAwaitViews(ServiceDeletion.command(caller, service, revision));
+                    return records.commitAndAwaitViews(
+                            ServiceDeletion.command(caller, service, revision).build());
                 })
                 .thenCompose(result -> {
                     if (!result.getTxn().getSucceeded()) {
@@ -378,7 +389,7 @@ public final class ServiceRegistry {
     }
 
     /** A job deletes them, because the caller needs only {@code manage} on the service, and these records need {@code write}. */
-    private CompletableFuture<?> deleteOverrides(String namespace, String service) {
+    CompletableFuture<?> deleteOverrides(String namespace, String service) {
         boolean any = view.overrides().all().keySet().stream()
                 .anyMatch(key -> key.namespace().equals(namespace)
                         && key.instance().service().equals(service));

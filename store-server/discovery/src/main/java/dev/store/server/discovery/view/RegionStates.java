@@ -7,16 +7,16 @@ import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import dev.store.raft.v1.RegionSyncRecord;
 import dev.store.server.discovery.regions.ImportId;
-import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/** What failover must know of regions: whether this one is evacuated, and which copies can be trusted. Only the feed thread uses it. */
+/** What failover must know of regions: whether this one is evacuated, and which copies can be trusted. Only the feed thread writes it. */
 final class RegionStates {
     static final Set<RecordKind> KINDS = Set.of(RecordKind.REGION_SYNC, RecordKind.EVACUATION);
 
-    private final Set<ImportId> trusted = new HashSet<>();
-    private boolean evacuated;
+    private final Set<ImportId> trusted = ConcurrentHashMap.newKeySet();
+    private volatile boolean evacuated;
 
     boolean isEvacuated() {
         return evacuated;

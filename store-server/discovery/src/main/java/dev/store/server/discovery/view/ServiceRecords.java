@@ -68,6 +68,20 @@ final class ServiceRecords {
         this.beforeReload = before == null ? NO_INSTANCES : before.instances;
     }
 
+    /** Records for a dry run, which start from a snapshot and belong to no view. Any one thread may use them. */
+    static ServiceRecords scratch(ServiceSnapshot snapshot, long nowMs) {
+        ServiceRecords records = new ServiceRecords(snapshot.name(), new CacheBudget(() -> 0), null);
+        records.instances = snapshot.instances().toArray(NO_INSTANCES);
+        snapshot.instances().forEach(live -> records.count(live, 1));
+        ServiceRecord.Builder service = ServiceRecord.newBuilder().setPolicy(snapshot.policy());
+        if (snapshot.summary().hasFailover()) {
+            service.setFailover(snapshot.summary().getFailover());
+        }
+        records.service = service.build();
+        records.writtenAtMs = nowMs;
+        return records;
+    }
+
     String name() {
         return name;
     }

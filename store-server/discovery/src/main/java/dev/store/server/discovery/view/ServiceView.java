@@ -34,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -70,7 +71,7 @@ public final class ServiceView implements RecordView {
 
     private volatile OverrideTable overrides = new OverrideTable();
     private OverrideTable loadingOverrides = overrides;
-    private RegionStates regions = new RegionStates();
+    private volatile RegionStates regions = new RegionStates();
     private BiFunction<String, String, List<RoutedSubset>> subsets = (_, _) -> List.of();
     private Map<String, Map<String, ServiceRecords>> records = new HashMap<>();
     private Map<String, Map<String, ServiceRecords>> loading = new HashMap<>();
@@ -499,10 +500,14 @@ public final class ServiceView implements RecordView {
         listeners.forEach(listener -> listener.changed(namespace, affected));
     }
 
+    FailoverRouter router(String namespace, Function<String, @Nullable ServiceSnapshot> stored) {
+        return new FailoverRouter(
+                stored, region -> regions.isTrusted(new ImportId(namespace, region)), regions.isEvacuated());
+    }
+
     /** Returns whether the callers of a service get another snapshot. */
     private boolean refreshFailover(String namespace, PublishedServices visible, String name, long revision) {
-        FailoverRouter router = new FailoverRouter(
-                visible::stored, region -> regions.isTrusted(new ImportId(namespace, region)), regions.isEvacuated());
+        FailoverRouter router = router(namespace, visible::stored);
         return visible.regional.refresh(
                 name,
                 visible::stored,

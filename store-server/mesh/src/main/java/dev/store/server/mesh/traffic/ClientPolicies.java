@@ -27,7 +27,7 @@ final class ClientPolicies {
             TrafficMatch.newBuilder().setPathPrefix("/").build();
 
     /** A call without attributes, as the Java client describes it. */
-    private static final TrafficCall PLAIN_CALL = new TrafficCall() {
+    static final TrafficCall PLAIN_CALL = new TrafficCall() {
         @Override
         public String path() {
             return "/";

@@ -9,19 +9,23 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.Port;
+import dev.store.api.v1.TargetSize;
 import dev.store.api.v1.TrafficDecision;
 import dev.store.api.v1.TrafficDestination;
 import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficRoute;
 import dev.store.api.v1.TrafficSubset;
 import dev.store.api.v1.TrafficTarget;
 import dev.store.server.discovery.directory.HostAddress;
 import dev.store.server.discovery.directory.ResolvedService;
+import dev.store.server.discovery.request.InstanceKey;
 import dev.store.server.kernel.collections.LazyLists;
 import dev.store.server.mesh.policy.CallerRules;
 import dev.store.server.mesh.policy.FlatRoute;
 import dev.store.server.mesh.policy.PortProtocols;
 import dev.store.server.mesh.policy.ResolvedPolicy;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -102,10 +106,7 @@ final class Destinations {
             notes.add("service " + name + " has no instances" + (weight > 0 ? FAIL : ""));
             return destination.build();
         }
-        List<InstanceState> serving = LazyLists.filter(
-                serving(service, target.getSubset()),
-                one -> target.getPort().isEmpty()
-                        || ports(one.getInstance(), target).findAny().isPresent());
+        List<InstanceState> serving = serving(service, target);
         if (serving.isEmpty()) {
             notes.add("no instance of " + name(name, subset)
                     + (target.getPort().isEmpty() ? "" : " with a port named " + target.getPort()) + " gets calls"
@@ -180,6 +181,55 @@ final class Destinations {
         return service.equals(policy.getService())
                 ? policy
                 : resolved.followed().getOrDefault(service, TrafficPolicy.getDefaultInstance());
+    }
+
+    /** The instances in all zones that get the calls to a target of a {@link FlatRoute}; null if the caller may not read them. */
+    @Nullable
+    List<InstanceState> serving(TrafficTarget target) {
+        VisibleService seen = services.apply(target.getService());
+        if (seen.hidden()) {
+            return null;
+        }
+        return seen.service() == null ? List.of() : serving(seen.service(), target);
+    }
+
+    /** Counts the instances that any call can reach. The policy must have {@linkplain #withOnly only this target}. */
+    TargetSize.Builder size(TrafficTarget written) {
+        TargetSize.Builder size = TargetSize.newBuilder()
+                .setService(written.getService())
+                .setSubset(written.getSubset())
+                .setPort(written.getPort());
+        List<TrafficTarget> targets = resolved.routes().stream()
+                .filter(flat -> !flat.action().hasRedirect())
+                .flatMap(flat -> flat.action().getTargetsList().stream())
+                .filter(target -> target.getWeight() > 0)
+                .distinct()
+                .toList();
+        Set<InstanceKey> reached = new HashSet<>();
+        for (TrafficTarget target : targets) {
+            List<InstanceState> serving = serving(target);
+            if (serving == null) {
+                return size;
+            }
+            serving.forEach(one -> reached.add(InstanceKey.of(one.getInstance())));
+        }
+        return size.setInstances(reached.size());
+    }
+
+    /** A policy that sends all calls to one target. */
+    static TrafficPolicy withOnly(TrafficPolicy policy, TrafficTarget target) {
+        return policy.toBuilder()
+                .clearRoutes()
+                .addRoutes(
+                        TrafficRoute.newBuilder().addTargets(target.toBuilder().clearWeight()))
+                .build();
+    }
+
+    private List<InstanceState> serving(ResolvedService service, TrafficTarget target) {
+        return LazyLists.filter(
+                serving(service, target.getSubset()),
+                one -> target.getPort().isEmpty()
+                        || ports(one.getInstance(), target).findAny().isPresent());
     }
 
     private List<InstanceState> serving(ResolvedService service, String subset) {

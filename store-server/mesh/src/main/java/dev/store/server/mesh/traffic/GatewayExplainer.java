@@ -19,7 +19,9 @@ import dev.store.server.mesh.policy.PolicyWarnings;
 import dev.store.server.mesh.policy.ResolvedPolicy;
 import dev.store.server.mesh.traffic.RouteExplainer.ExplainedCall;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -66,7 +68,13 @@ final class GatewayExplainer {
     }
 
     private void describeAll() {
+        Set<List<String>> counted = new HashSet<>();
         for (EffectiveRoute route : EffectiveRoute.of(spec)) {
+            for (TrafficTarget target : route.route().getTargetsList()) {
+                if (counted.add(List.of(route.route().getNamespace(), target.getService(), target.getPort()))) {
+                    response.addTargets(targets.size(route, target));
+                }
+            }
             ResolvedPolicy resolved = targets.resolve(route);
             notes.addAll(resolved.notes());
             PolicyWarnings.ofRoute(

@@ -14,6 +14,7 @@ import dev.store.api.v1.GatewayGrpc;
 import dev.store.api.v1.GatewayVersion;
 import dev.store.api.v1.TrafficExplainRequest;
 import dev.store.raft.Caller;
+import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.discovery.directory.ServiceDirectory;
@@ -30,6 +31,7 @@ import io.grpc.ServerServiceDefinition;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
 /** The {@code store.v1.Gateway} service: gets and explains gateways. */
 final class GatewayService {
@@ -117,8 +119,11 @@ final class GatewayService {
                 .build();
         ExplainRequests.check(call);
         CanaryCandidate proxy = CanaryCandidate.ofTrafficCaller(request.getCaller(), "");
-        ReadFilter filter = context.authorizer()
-                .filter(caller, GatewayGrpc.getExplainMethod().getFullMethodName());
+        // The description of a whole gateway is a list of what the caller may read, so a hidden target is no denial.
+        Predicate<RequiredPermission> allows = request.getPath().isEmpty()
+                ? context.authorizer().permissions(caller)::allows
+                : context.authorizer()
+                        .filter(caller, GatewayGrpc.getExplainMethod().getFullMethodName())::allows;
         return ExplainRequests.compute(context.records(), caller, revision -> {
             GatewayVersion version = request.getContent().isEmpty()
                     ? published(caller.namespace(), name, proxy)
@@ -129,7 +134,7 @@ final class GatewayService {
                     caller.namespace(),
                     policies,
                     services,
-                    filter,
+                    allows,
                     proxy,
                     context.settings().tls().proxies().verifiesInstances());
             GatewayVersion current = gateways.versionFor(proxy, caller.namespace(), name);

@@ -1,16 +1,19 @@
 package dev.store.server.mesh.traffic;
 
 import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.TargetSize;
 import dev.store.api.v1.TrafficPolicy;
+import dev.store.api.v1.TrafficTarget;
 import dev.store.api.v1.TrafficVersion;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.server.configuration.model.CanaryCandidate;
 import dev.store.server.discovery.directory.ServiceDirectory;
-import dev.store.server.kernel.auth.ReadFilter;
 import dev.store.server.mesh.gateway.EffectiveRoute;
 import dev.store.server.mesh.policy.ResolvedPolicy;
+import dev.store.server.mesh.policy.RouteSource;
 import dev.store.server.mesh.policy.TrafficPolicies;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +27,7 @@ record GatewayTargets(
         String namespace,
         TrafficPolicies policies,
         ServiceDirectory services,
-        ReadFilter filter,
+        Predicate<RequiredPermission> allows,
         CanaryCandidate proxy,
         boolean verifiesInstances) {
 
@@ -52,8 +55,20 @@ record GatewayTargets(
                         : Destinations.VisibleService.HIDDEN);
     }
 
+    /** The number of instances that one target of a route leads to. */
+    TargetSize size(EffectiveRoute route, TrafficTarget target) {
+        RouteSource source = RouteSource.of(
+                namespace, /* isGateway= */ true, route.gateway().getGateway(), route.namespace(namespace));
+        ResolvedPolicy resolved = new ResolvedPolicy(
+                Destinations.withOnly(route.asPolicy(), target), source, service -> policy(route, service));
+        return destinations(route, resolved, "")
+                .size(target)
+                .setNamespace(route.route().getNamespace())
+                .build();
+    }
+
     private boolean isReadable(EffectiveRoute route, String service) {
-        return filter.allows(RequiredPermission.read(
+        return allows.test(RequiredPermission.read(
                 AccessKind.ACCESS_KIND_SERVICES, route.namespace(namespace), NameRange.of(service)));
     }
 }

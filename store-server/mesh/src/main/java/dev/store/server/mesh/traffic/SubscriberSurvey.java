@@ -6,7 +6,6 @@ import dev.store.api.v1.TrafficSubscriberGroup;
 import dev.store.api.v1.TrafficSubscribersRequest;
 import dev.store.api.v1.TrafficSubscribersResponse;
 import dev.store.api.v1.TrafficSupport;
-import dev.store.server.kernel.grpc.UnaryResponses;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.peer.ClusterSurvey;
 import dev.store.server.kernel.subscription.SubscribedClients;
@@ -14,7 +13,6 @@ import dev.store.server.kernel.subscription.SubscribedClients.Interest;
 import dev.store.server.mesh.policy.ResolvedPolicy;
 import dev.store.server.mesh.policy.TrafficPolicies;
 import dev.store.server.peer.v1.TrafficPeerGrpc;
-import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,11 +25,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Asks all members which clients subscribe to services, and how much of a traffic policy each of them applies. */
-final class SubscriberSurvey extends TrafficPeerGrpc.TrafficPeerImplBase {
+final class SubscriberSurvey {
     /** Short, because a command that has already published waits for the result. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private static final Comparator<TrafficSubscriber> ORDER = Comparator.comparing(TrafficSubscriber::getPrincipal)
+    static final Comparator<TrafficSubscriber> ORDER = Comparator.comparing(TrafficSubscriber::getPrincipal)
             .thenComparing(TrafficSubscriber::getAddress)
             .thenComparing(TrafficSubscriber::getUserAgent);
 
@@ -70,13 +68,8 @@ final class SubscriberSurvey extends TrafficPeerGrpc.TrafficPeerImplBase {
                 });
     }
 
-    @Override
-    public void localSubscribers(TrafficSubscribersRequest request, StreamObserver<TrafficSubscribersResponse> call) {
-        UnaryResponses.respond(call, () -> local(request));
-    }
-
     /** Visits every subscription of this member, so it does not run on a network thread. */
-    private CompletableFuture<TrafficSubscribersResponse> local(TrafficSubscribersRequest request) {
+    CompletableFuture<TrafficSubscribersResponse> local(TrafficSubscribersRequest request) {
         return CompletableFuture.supplyAsync(
                 () -> collect(request), context.threads().watches());
     }

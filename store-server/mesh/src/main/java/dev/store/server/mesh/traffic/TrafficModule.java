@@ -2,7 +2,8 @@ package dev.store.server.mesh.traffic;
 
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.SubscriptionCommand;
-import dev.store.server.discovery.directory.ServiceDirectory;
+import dev.store.server.configuration.delivery.InstanceVersions;
+import dev.store.server.discovery.DiscoveryModule;
 import dev.store.server.kernel.metrics.MetricsCollector;
 import dev.store.server.kernel.module.Ports;
 import dev.store.server.kernel.module.ServerContext;
@@ -12,13 +13,16 @@ import dev.store.server.mesh.policy.PolicyParser;
 import dev.store.server.mesh.policy.PolicyView;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 
 /** The server module for traffic policies. */
 public final class TrafficModule implements ServerModule {
     private final PolicyParser parser;
     private final PolicyView policies;
-    private final ServiceDirectory services;
+    private final DiscoveryModule discovery;
+    private final InstanceVersions versions;
+    private final List<CallerSource> callers = new CopyOnWriteArrayList<>();
     private volatile @Nullable PolicyWatches watches;
 
     /**
@@ -26,12 +30,18 @@ public final class TrafficModule implements ServerModule {
      *
      * @param parser parses policies
      * @param policies the view of all policies, which other modules share
-     * @param services the known services
      */
-    public TrafficModule(PolicyParser parser, PolicyView policies, ServiceDirectory services) {
+    public TrafficModule(
+            PolicyParser parser, PolicyView policies, DiscoveryModule discovery, InstanceVersions versions) {
         this.parser = parser;
         this.policies = policies;
-        this.services = services;
+        this.discovery = discovery;
+        this.versions = versions;
+    }
+
+    /** Adds the clients of a protocol to the callers that the description of a service lists. */
+    public void addCallers(CallerSource source) {
+        callers.add(source);
     }
 
     @Override
@@ -44,7 +54,7 @@ public final class TrafficModule implements ServerModule {
         RouteExplainer explainer = new RouteExplainer(
                 parser,
                 policies,
-                services,
+                discovery.known().forCallers(),
                 context.authorizer(),
                 context.settings().tls().proxies().verifiesInstances());
         PolicyWatches opened = new PolicyWatches(policies, context);
@@ -60,8 +70,10 @@ public final class TrafficModule implements ServerModule {
                 context.threads().watches());
         watches = opened;
         ports.topics().add(SubscriptionCommand.CommandCase.TRAFFIC, service.topic());
-        ports.grpc().add(service.bound());
-        ports.grpc().addInternal(survey);
+        addCallers(ServiceClients.subscribers(ports.topics().clients()));
+        ServiceClients clients = new ServiceClients(callers, versions, context);
+        ports.grpc().add(service.bound(new ServiceReports(discovery, policies, clients, context)));
+        ports.grpc().addInternal(new TrafficPeerService(survey, clients));
     }
 
     /** The view of all policies. */

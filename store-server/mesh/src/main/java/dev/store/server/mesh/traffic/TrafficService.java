@@ -82,14 +82,14 @@ final class TrafficService {
     }
 
     /** The name of a service's policy entry for permission checks. An empty service means all policies. */
-    private static NameRange entry(String service) {
+    static NameRange entry(String service) {
         String name = PolicyParser.GROUP + "/" + service;
         return service.isEmpty()
                 ? NameRange.prefix(com.google.protobuf.ByteString.copyFromUtf8(name))
                 : NameRange.of(name);
     }
 
-    ServerServiceDefinition bound() {
+    ServerServiceDefinition bound(ServiceReports reports) {
         return new ServiceMethods(TrafficGrpc.getServiceDescriptor(), Caller.STORE)
                 .unary(
                         TrafficGrpc.getGetMethod(),
@@ -100,6 +100,9 @@ final class TrafficService {
                         MethodPermission.read(KIND, request -> entry(request.getService())),
                         this::explain)
                 .unary(TrafficGrpc.getSubscribersMethod(), SUBSCRIBERS, this::subscribers)
+                .unary(TrafficGrpc.getDescribeServiceMethod(), ServiceReports.DESCRIBE, reports::describe)
+                .unary(TrafficGrpc.getChangeServiceMethod(), ServiceReports.CHANGE, reports::change)
+                .as(WorkClass.ADMINISTRATION)
                 .serveEncoded(
                         TrafficGrpc.getWatchMethod(),
                         WATCH,

@@ -26,12 +26,15 @@ public final class XdsAdapter extends Adapter {
     @Override
     public void install(Assembly node) {
         GatewayModule gateways = node.get(GatewayModule.class);
-        node.add(new XdsModule(
+        TrafficModule traffic = node.get(TrafficModule.class);
+        XdsModule xds = new XdsModule(
                 node.get(DiscoveryModule.class).known().withReserve(),
-                node.get(TrafficModule.class).policies(),
+                traffic.policies(),
                 gateways.gateways(),
                 gateways.certificates(),
-                node.threads().watches()));
+                node.threads().watches());
+        traffic.addCallers(xds.callers());
+        node.add(xds);
     }
 
     @Override

@@ -13,6 +13,7 @@ import dev.store.server.kernel.tls.ProxyCertificates;
 import dev.store.server.mesh.gateway.GatewayCertificates;
 import dev.store.server.mesh.gateway.GatewayView;
 import dev.store.server.mesh.policy.TrafficPolicies;
+import dev.store.server.mesh.traffic.CallerSource;
 import dev.store.server.mesh.xds.resource.HostAddresses;
 import dev.store.server.mesh.xds.resource.InstanceTls;
 import dev.store.server.mesh.xds.resource.ProxySecrets;
@@ -112,6 +113,14 @@ public final class XdsModule implements ServerModule {
                 .add(reports);
         addAdministration(serverContext, ports);
         ports.http().add(new ProxyScrapeTargets());
+    }
+
+    /** The xDS clients as the callers of services. */
+    CallerSource callers() {
+        return (namespace, service, found) -> registry.all()
+                .forEach(stream -> stream.status()
+                        .asCallerOf(new ResourceName.ServiceKey(namespace, service))
+                        .ifPresent(found));
     }
 
     private @Nullable ResolvedService subscribedService(ResourceName.ServiceKey key) {

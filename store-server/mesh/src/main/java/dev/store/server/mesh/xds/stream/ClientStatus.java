@@ -1,5 +1,7 @@
 package dev.store.server.mesh.xds.stream;
 
+import dev.store.api.v1.ServiceCaller;
+import dev.store.api.v1.TrafficSubscriber;
 import dev.store.api.v1.XdsClient;
 import dev.store.server.mesh.xds.resource.ResourceKind;
 import dev.store.server.mesh.xds.resource.ResourceName;
@@ -8,6 +10,7 @@ import dev.store.server.mesh.xds.resource.VersionedResource;
 import dev.store.server.mesh.xds.sidecar.Rejection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -89,6 +92,28 @@ public final class ClientStatus {
             boolean marked = hasUnreadChanges.getAsBoolean();
             return ClientProgress.of(ackStates.values(), proxy == null ? null : proxy.resources(), marked, services);
         }
+    }
+
+    /** The client as a caller of a service; empty unless it subscribes to the service's endpoints. */
+    public Optional<ServiceCaller.Builder> asCallerOf(ServiceKey service) {
+        synchronized (ackStates) {
+            AckState endpoints = ackStates.get(ResourceKind.ENDPOINTS);
+            if (endpoints == null
+                    || endpoints.subscription().items().stream()
+                            .noneMatch(item -> item.name().serviceKeys().contains(service))) {
+                return Optional.empty();
+            }
+        }
+        XdsClient client = describeFor(ResourceName::isServer);
+        String role = !client.getGateway().isEmpty()
+                ? " (gateway " + client.getGateway() + ")"
+                : client.getServes().isEmpty() ? "" : " (service " + client.getServes() + ")";
+        return Optional.of(ServiceCaller.newBuilder()
+                .setXdsClient(client.getNode() + role)
+                .setIdentity(TrafficSubscriber.newBuilder()
+                        .setPrincipal(client.getPrincipal())
+                        .setAddress(client.getAddress())
+                        .setUserAgent(client.getSoftware())));
     }
 
     /** The reasons why the client cannot serve all of its gateway, other than its own rejections. */

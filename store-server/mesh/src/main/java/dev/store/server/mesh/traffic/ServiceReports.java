@@ -1,0 +1,239 @@
+package dev.store.server.mesh.traffic;
+
+import com.google.common.hash.Hasher;
+import com.google.common.hash.Hashing;
+import dev.store.api.Limits;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
+import dev.store.api.v1.AccessAction;
+import dev.store.api.v1.AccessKind;
+import dev.store.api.v1.ChangeServiceRequest;
+import dev.store.api.v1.ChangeServiceResponse;
+import dev.store.api.v1.CheckState;
+import dev.store.api.v1.DescribeServiceRequest;
+import dev.store.api.v1.DescribeServiceResponse;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.ServiceCaller;
+import dev.store.raft.Caller;
+import dev.store.raft.access.NameRange;
+import dev.store.raft.access.PermissionSet;
+import dev.store.raft.access.RequiredPermission;
+import dev.store.server.discovery.DiscoveryModule;
+import dev.store.server.discovery.registry.OperatorChanges;
+import dev.store.server.discovery.request.InstanceRequests;
+import dev.store.server.discovery.view.LiveInstance;
+import dev.store.server.discovery.view.ServiceAlternatives;
+import dev.store.server.discovery.view.ServiceSnapshot;
+import dev.store.server.discovery.view.ServiceStanding;
+import dev.store.server.kernel.auth.MethodPermission;
+import dev.store.server.kernel.module.ServerContext;
+import dev.store.server.kernel.records.OptimisticRetry;
+import dev.store.server.mesh.policy.TrafficPolicies;
+import dev.store.server.peer.v1.ServiceClientsRequest;
+import dev.store.server.peer.v1.ServiceClientsResponse;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** Serves {@code Traffic.DescribeService}, and {@code Traffic.ChangeService}, whose dry run describes the changed service. */
+final class ServiceReports {
+    static final MethodPermission<DescribeServiceRequest> DESCRIBE =
+            MethodPermission.read(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService()));
+
+    static final MethodPermission<ChangeServiceRequest> CHANGE =
+            MethodPermission.writes((permissions, caller, request) -> {
+                boolean deletes = request.getAction() == ChangeServiceRequest.Action.ACTION_DELETE;
+                permissions.require(on(
+                        caller,
+                        request.getService(),
+                        deletes ? AccessAction.ACCESS_ACTION_MANAGE : AccessAction.ACCESS_ACTION_WRITE));
+                permissions.require(on(caller, request.getService(), AccessAction.ACCESS_ACTION_READ));
+            });
+
+    private static final int TRIES = 5;
+
+    private final DiscoveryModule discovery;
+    private final TrafficPolicies policies;
+    private final ServiceClients clients;
+    private final ServerContext context;
+
+    ServiceReports(DiscoveryModule discovery, TrafficPolicies policies, ServiceClients clients, ServerContext context) {
+        this.discovery = discovery;
+        this.policies = policies;
+        this.clients = clients;
+        this.context = context;
+    }
+
+    private static RequiredPermission on(Caller caller, String service, AccessAction... anyOf) {
+        return new RequiredPermission(
+                List.of(anyOf), AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service));
+    }
+
+    CompletableFuture<DescribeServiceResponse> describe(Caller caller, DescribeServiceRequest request) {
+        String service = InstanceRequests.name("service", request.getService());
+        return ExplainRequests.compute(
+                        context.records(),
+                        caller,
+                        revision -> describeCalls(caller, service)
+                                .setHeader(context.headers().at(revision)))
+                .thenCompose(response -> clients.all(ServiceClientsRequest.newBuilder()
+                                .setNamespace(caller.namespace())
+                                .setService(service)
+                                .setAtLeastRevision(response.getHeader().getRevision())
+                                .build())
+                        .thenApply(found -> withClients(caller, service, found, response)));
+    }
+
+    private ServiceRoutes routes(Caller caller, String service) {
+        return new ServiceRoutes(
+                caller.namespace(),
+                service,
+                policies,
+                discovery.known().forCallers(),
+                context.authorizer().permissions(caller));
+    }
+
+    private DescribeServiceResponse.Builder describeCalls(Caller caller, String service) {
+        ServiceStanding standing = ServiceStanding.of(discovery.view(), caller.namespace(), service);
+        ServiceRoutes routes = routes(caller, service);
+        CallShares shares = new CallShares(routes, standing);
+        DescribeServiceResponse.Builder response = DescribeServiceResponse.newBuilder()
+                .setRegion(discovery.regions().own())
+                .setCalls(shares.calls(discovery.regions().isEvacuated()))
+                .addAllAlternatives(new ServiceAlternatives(discovery.view(), discovery.regions())
+                        .of(caller.namespace(), service, standing));
+        ServiceSnapshot local = standing.snapshot();
+        if (local != null) {
+            response.setSummary(local.summary());
+        }
+        if (routes.isPolicyHidden()) {
+            response.addOmissions("the routes are not shown, because that needs read permission on the traffic policy");
+        } else {
+            response.addAllTargets(routes.sizes(standing.forCallers()));
+        }
+        long checkBytes = 0;
+        for (InstanceState state : shares.instances().toList()) {
+            List<CheckState> failing = Stream.concat(
+                            state.getChecksList().stream(), state.getNode().getChecksList().stream())
+                    .filter(check -> check.getStatus() != HealthStatus.HEALTH_STATUS_PASSING)
+                    .toList();
+            checkBytes +=
+                    failing.stream().mapToLong(CheckState::getSerializedSize).sum();
+            response.addInstances(shares.describe(state)
+                    .setSinceMs(state.getSinceMs())
+                    .addAllFailingChecks(checkBytes <= Limits.SERVICE_LISTED_CHECK_BYTES ? failing : List.of()));
+        }
+        return checkBytes <= Limits.SERVICE_LISTED_CHECK_BYTES
+                ? response
+                : response.addOmissions("too many checks fail to show them all");
+    }
+
+    private DescribeServiceResponse withClients(
+            Caller caller, String service, ServiceClients.Found found, DescribeServiceResponse.Builder response) {
+        PermissionSet permissions = context.authorizer().permissions(caller);
+        AccessKind entries = AccessKind.ACCESS_KIND_CONFIGURATION;
+        ServiceClientsResponse all = found.clients();
+        response.setCallerCount(all.getCallerCount());
+        if (permissions.allows(on(caller, service, AccessAction.ACCESS_ACTION_WRITE, AccessAction.ACCESS_ACTION_MANAGE))
+                || permissions.allows(
+                        RequiredPermission.write(entries, caller.namespace(), TrafficService.entry(service)))) {
+            response.addAllCallers(all.getCallersList());
+            if (all.getCallersList().stream().mapToInt(ServiceCaller::getCount).sum() < all.getCallerCount()) {
+                response.addOmissions("the service has too many callers to name them all");
+            }
+        } else if (all.getCallerCount() > 0) {
+            response.addOmissions(
+                    "the callers are not named, because that needs write permission on the service or its traffic policy");
+        }
+        all.getConfigurationList().stream()
+                .filter(use -> permissions.allows(RequiredPermission.read(
+                        entries,
+                        caller.namespace(),
+                        NameRange.of(
+                                use.getKey().getGroup() + "/" + use.getKey().getName()))))
+                .forEach(response::addConfiguration);
+        if (response.getConfigurationCount() < all.getConfigurationCount()) {
+            response.addOmissions(
+                    "the versions of some entries are not shown, because that needs read permission on them");
+        }
+        if (all.getConfigurationTruncated()) {
+            response.addOmissions(
+                    "the instances have too many entries to show all their versions; see `store config receipts`");
+        }
+        if (!found.silentMembers().isEmpty()) {
+            response.addOmissions("no response from " + String.join(", ", found.silentMembers())
+                    + ": the callers and the configuration subscribers that are connected there are missing");
+        }
+        return response.build();
+    }
+
+    CompletableFuture<ChangeServiceResponse> change(Caller caller, ChangeServiceRequest request) {
+        if (request.getDryRun() != request.getIfEffect().isEmpty()) {
+            throw ExplainRequests.invalid(
+                    "if_effect", request.getIfEffect(), "either the effect of a dry run, or dry_run");
+        }
+        return OptimisticRetry.run(TRIES, _ -> attempt(caller, request), () -> changed(request));
+    }
+
+    private record Preview(OperatorChanges.Plan plan, ChangeServiceResponse.Builder response) {}
+
+    /** Completes with empty if the service has changed between the preview and the write. */
+    private CompletableFuture<Optional<ChangeServiceResponse>> attempt(Caller caller, ChangeServiceRequest request) {
+        return ExplainRequests.compute(context.records(), caller, revision -> preview(caller, request, revision))
+                .thenCompose(preview -> {
+                    if (request.getDryRun()) {
+                        return CompletableFuture.completedFuture(
+                                Optional.of(preview.response().build()));
+                    }
+                    if (!preview.response().getEffect().equals(request.getIfEffect())) {
+                        throw changed(request);
+                    }
+                    return discovery
+                            .operatorChanges()
+                            .commit(caller, preview.plan())
+                            .thenApply(written -> written.map(revision -> preview.response()
+                                    .setHeader(context.headers().at(revision))
+                                    .build()));
+                });
+    }
+
+    private Preview preview(Caller caller, ChangeServiceRequest request, long revision) {
+        OperatorChanges.Plan plan =
+                discovery.operatorChanges().plan(caller, request, revision, System.currentTimeMillis());
+        ServiceRoutes routes = routes(caller, plan.service());
+        CallShares before = new CallShares(routes, plan.before());
+        CallShares after = new CallShares(routes, plan.after());
+        boolean evacuated = discovery.regions().isEvacuated();
+        ChangeServiceResponse.Builder response = ChangeServiceResponse.newBuilder()
+                .setBefore(before.calls(evacuated))
+                .setAfter(after.calls(evacuated));
+        Hasher effect = Hashing.sha256().newHasher().putInt(request.getActionValue());
+        LiveInstance instance = plan.instance();
+        ServiceSnapshot deleted = instance == null ? plan.before().snapshot() : null;
+        if (deleted != null) {
+            effect.putBytes(deleted.policy().toByteArray());
+        }
+        if (instance != null) {
+            // An instance that was registered again under the same name is another one.
+            effect.putLong(instance.createRevision());
+            response.setInstanceBefore(before.describe(instance.state()));
+            ServiceSnapshot next = plan.after().snapshot();
+            LiveInstance changed = next == null ? null : next.find(instance.key());
+            if (changed != null) {
+                response.setInstanceAfter(after.describe(changed.state()));
+            }
+        }
+        response.setEffect(
+                effect.putBytes(response.build().toByteArray()).hash().toString());
+        return new Preview(plan, response.setHeader(context.headers().at(revision)));
+    }
+
+    private static StoreException changed(ChangeServiceRequest request) {
+        return new StoreException(
+                ErrorCode.VERSION_CONFLICT,
+                "service " + request.getService()
+                        + " has changed since the dry run, so nothing was done; repeat the dry run");
+    }
+}
