@@ -452,6 +452,12 @@ public final class Limits {
     /** Most bytes of a role, encoded. */
     public static final int ROLE_BYTES = 32 * 1024;
 
+    /** Most changes of one application of a setup. */
+    public static final int SETUP_CHANGES = 1_000;
+
+    /** Most bytes of a setup file, and of the changes of one application. */
+    public static final int SETUP_BYTES = 1024 * 1024;
+
     /** Most service tokens of a cluster. */
     public static final int TOKENS = 10_000;
 

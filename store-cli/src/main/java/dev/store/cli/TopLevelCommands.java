@@ -35,6 +35,7 @@ import dev.store.cli.programs.ExecCommand;
 import dev.store.cli.programs.RenderCommand;
 import dev.store.cli.regions.RegionCommands;
 import dev.store.cli.services.ServiceCommands;
+import dev.store.cli.setup.SetupCommands;
 import dev.store.cli.snapshots.BackupCommands;
 import dev.store.cli.snapshots.SnapshotCommands;
 import dev.store.cli.traffic.GatewayCommands;
@@ -100,6 +101,7 @@ final class TopLevelCommands {
                     new Entry("doctor", DoctorCommand::new),
                     new Entry("member", MemberCommands::tree),
                     new Entry("namespace", NamespaceCommands::tree),
+                    new Entry("setup", SetupCommands::tree),
                     new Entry("region", RegionCommands::tree),
                     new Entry("compact", CompactCommand::new),
                     new Entry("server", ServerCommand::new),

@@ -11,7 +11,7 @@
  *   <li>{@code programs}: {@code store render} and {@code store exec}: an {@code Updater} reads the subscribed
  *       {@code Inputs}, applies the result to a file or a process, and then acknowledges it
  *   <li>{@code cluster}, {@code members}, {@code snapshots}, {@code access}, {@code namespaces}, {@code regions},
- *       {@code certificates}, {@code contexts}, {@code events}, {@code demo}: commands for operations
+ *       {@code certificates}, {@code contexts}, {@code events}, {@code setup}, {@code demo}: commands for operations
  *   <li>{@code migration}: {@code store migrate}: each {@code Pass} compares a {@code Source} with the {@code Mirror}
  *       of a {@code Target}. Before the {@code Importer} writes, the {@code Checkpoint} proves that no other client
  *       has written there, the {@code SourceGuard} that the source is the same, and the {@code Preflight} that Store

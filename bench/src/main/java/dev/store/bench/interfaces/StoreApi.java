@@ -14,6 +14,7 @@ import dev.store.api.v1.NamespacesGrpc;
 import dev.store.api.v1.QuotasGrpc;
 import dev.store.api.v1.RegionsGrpc;
 import dev.store.api.v1.ReviewGrpc;
+import dev.store.api.v1.SetupGrpc;
 import dev.store.api.v1.SubscriptionsGrpc;
 import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.WatchGrpc;
@@ -50,6 +51,7 @@ record StoreApi(List<Target> targets, Target overGrpc, int clients) implements A
             QuotasGrpc.getServiceDescriptor(),
             RegionsGrpc.getServiceDescriptor(),
             ReviewGrpc.getServiceDescriptor(),
+            SetupGrpc.getServiceDescriptor(),
             SubscriptionsGrpc.getServiceDescriptor(),
             TrafficGrpc.getServiceDescriptor(),
             WatchGrpc.getServiceDescriptor(),

@@ -30,6 +30,7 @@ enum Effect {
             Quotas/ListQuotas
             Regions/Status
             Review/Get Review/List Review/ListRules
+            Setup/Export Setup/Plan
             Traffic/DescribeService Traffic/Explain Traffic/Get Traffic/Subscribers
             Xds/Bootstrap Xds/Dump Xds/ListClients Xds/Rollout
             Znodes/Get
@@ -46,6 +47,7 @@ enum Effect {
             Quotas/SetQuota
             Regions/Evacuate Regions/Import Regions/Pause Regions/SetLink
             Review/Approve Review/DeleteRule Review/Reject Review/SetRule Review/Submit
+            Setup/Apply
             """);
 
     static Effect of(MethodDescriptor<?, ?> method) {

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Warns on standard error about content that is valid but was probably published by mistake. */
-final class ContentWarnings {
+public final class ContentWarnings {
     private static final Pattern ENV_FILE = Pattern.compile("(.*/)?\\.env(\\.[^/]*)?|.*\\.env");
     private static final Pattern ENV_ASSIGNMENT = Pattern.compile("(export +)?[A-Z_][A-Z0-9_]*=.*");
 
@@ -21,7 +21,7 @@ final class ContentWarnings {
     private ContentWarnings() {}
 
     /** Prints the warnings of a response. */
-    static void fromServer(Context context, List<String> warnings) {
+    public static void fromServer(Context context, List<String> warnings) {
         warnings.forEach(warning -> warn(context, warning.replaceAll("\\p{Cc}", "?")));
     }
 

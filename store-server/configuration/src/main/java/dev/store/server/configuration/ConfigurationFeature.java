@@ -1,11 +1,13 @@
 package dev.store.server.configuration;
 
 import dev.store.server.configuration.content.secret.SecretsSettings;
+import dev.store.server.configuration.release.review.RuleSetup;
 import dev.store.server.discovery.DiscoveryModule;
 import dev.store.server.kernel.module.Assembly;
 import dev.store.server.kernel.module.Feature;
 import dev.store.server.kernel.settings.parsing.SettingsSection;
 import dev.store.server.keys.access.AccessModule;
+import dev.store.server.keys.setup.SetupModule;
 import java.util.List;
 
 /** Application configuration. */
@@ -17,6 +19,8 @@ public final class ConfigurationFeature implements Feature {
 
     @Override
     public void install(Assembly node) {
-        node.add(new ConfigModule(node.get(DiscoveryModule.class), node.get(AccessModule.class)));
+        ConfigModule configuration = new ConfigModule(node.get(DiscoveryModule.class), node.get(AccessModule.class));
+        node.add(configuration);
+        node.get(SetupModule.class).parts().add(new RuleSetup(configuration::context));
     }
 }

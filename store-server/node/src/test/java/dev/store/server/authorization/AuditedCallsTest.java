@@ -66,6 +66,8 @@ class AuditedCallsTest {
             // It has a line only when it moves a home, which MovedHomesTest covers.
             "store.v1.Regions/Exchange",
             "store.v1.Regions/Status",
+            "store.v1.Setup/Export",
+            "store.v1.Setup/Plan",
             "store.v1.Xds/Dump",
             "store.v1.Xds/ListClients",
             "etcdserverpb.Auth/RoleGet",

@@ -62,6 +62,11 @@ public final class ApprovalRules {
         return new ApprovalRules(namespace, revision, next, graph);
     }
 
+    /** The rules after all have been replaced. */
+    public ApprovalRules replacedBy(List<ReviewRule> next) {
+        return new ApprovalRules(namespace, revision, next, graph);
+    }
+
     /** The groups that a rule covers as a whole. */
     private Set<String> groupsOf(ReviewRule rule) {
         String group = rule.getGroup();

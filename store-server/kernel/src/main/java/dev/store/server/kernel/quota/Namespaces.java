@@ -26,7 +26,7 @@ public final class Namespaces {
     }
 
     /** All namespaces with data, in sorted order. */
-    static List<String> all(KeyspaceView view) {
+    public static List<String> all(KeyspaceView view) {
         return list(view, "", Integer.MAX_VALUE, namespace -> !isEmpty(view, namespace));
     }
 

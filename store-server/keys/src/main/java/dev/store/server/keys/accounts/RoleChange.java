@@ -24,18 +24,22 @@ public record RoleChange(String name, boolean create, UnaryOperator<List<Grant>>
         implements Consumer<AccountDraft> {
 
     public RoleChange {
+        requireOwnName(name);
+    }
+
+    static void requireOwnName(String name) {
         AccountValidation.name("role", name);
         if (BuiltInRoles.all().containsKey(name)) {
             throw builtIn(name);
         }
     }
 
-    /** A change that adds and removes grants. A grant to remove must equal an existing grant exactly. */
+    /** A change that adds and removes grants. A grant to remove must allow exactly what an existing grant allows. */
     public static RoleChange of(String name, boolean create, List<Grant> add, List<Grant> remove) {
         return new RoleChange(name, create, before -> {
             List<Grant> after = new ArrayList<>(before);
             for (Grant grant : remove) {
-                if (!after.remove(grant)) {
+                if (!after.removeIf(held -> CanonicalGrants.of(held).equals(CanonicalGrants.of(grant)))) {
                     throw AccountValidation.invalid(
                             "remove_grants",
                             "a grant that the role does not have",
@@ -64,16 +68,21 @@ public record RoleChange(String name, boolean create, UnaryOperator<List<Grant>>
             AccountValidation.requireAtMost("roles", draft.roles().size() + 1, Limits.ROLES);
         }
         AccessRoleRecord before = found == null ? AccessRoleRecord.getDefaultInstance() : found.content();
-        AccessRoleRecord after = AccessRoleRecord.newBuilder()
-                .addAllGrants(grants.apply(before.getGrantsList()))
-                .build();
-        after.getGrantsList().forEach(AccountValidation::grant);
-        AccountValidation.requireAtMost("grants of a role", after.getGrantsCount(), Limits.GRANTS_PER_ROLE);
-        AccountValidation.requireAtMost("bytes of a role", after.getSerializedSize(), Limits.ROLE_BYTES);
+        AccessRoleRecord after = record(grants.apply(before.getGrantsList()));
         if (found == null || !after.equals(before)) {
             draft.put(RecordKind.ROLE, name, after);
         }
         draft.includeInResult(RecordKind.ROLE, name);
+    }
+
+    /** Validates the grants of a role. */
+    static AccessRoleRecord record(List<Grant> grants) {
+        AccessRoleRecord record =
+                AccessRoleRecord.newBuilder().addAllGrants(grants).build();
+        grants.forEach(AccountValidation::grant);
+        AccountValidation.requireAtMost("grants of a role", grants.size(), Limits.GRANTS_PER_ROLE);
+        AccountValidation.requireAtMost("bytes of a role", record.getSerializedSize(), Limits.ROLE_BYTES);
+        return record;
     }
 
     static StoreException builtIn(String name) {

@@ -78,12 +78,7 @@ final class QuotaService implements BindableService {
     }
 
     private CompletableFuture<SetQuotaResponse> set(Caller caller, SetQuotaRequest request) {
-        Quota quota = request.getQuota();
-        notNegative("keys", quota.getKeys());
-        notNegative("bytes", quota.getBytes());
-        notNegative("leases", quota.getLeases());
-        notNegative("watches", quota.getWatches());
-        notNegative("changes_per_second", quota.getChangesPerSecond());
+        Quota quota = validated(request.getQuota());
         ByteString key = RecordKey.of(RecordKind.QUOTA, caller.namespace());
         RecordCommand command = RecordCommand.by(caller.in(ScopedKey.DEFAULT_NAMESPACE));
         if (request.hasExpected()) {
@@ -107,11 +102,20 @@ final class QuotaService implements BindableService {
                 });
     }
 
-    private static boolean isUnlimited(Quota quota) {
+    static Quota validated(Quota quota) {
+        notNegative("keys", quota.getKeys());
+        notNegative("bytes", quota.getBytes());
+        notNegative("leases", quota.getLeases());
+        notNegative("watches", quota.getWatches());
+        notNegative("changes_per_second", quota.getChangesPerSecond());
+        return quota;
+    }
+
+    static boolean isUnlimited(Quota quota) {
         return quota.equals(Quota.getDefaultInstance());
     }
 
-    private static QuotaRecord record(Quota quota) {
+    static QuotaRecord record(Quota quota) {
         return QuotaRecord.newBuilder().setQuota(quota).build();
     }
 
@@ -140,7 +144,7 @@ final class QuotaService implements BindableService {
     }
 
     /** A caller can see the quota and usage of each namespace in which it has a permission. */
-    private static boolean maySee(PermissionSet permissions, String namespace) {
+    static boolean maySee(PermissionSet permissions, String namespace) {
         return permissions.allows(ALL)
                 || DATA.stream()
                         .anyMatch(kind ->

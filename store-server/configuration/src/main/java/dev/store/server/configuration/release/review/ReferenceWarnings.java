@@ -188,7 +188,11 @@ final class ReferenceWarnings {
 
     /** The references from the entries of a group that its new rule leaves unreviewed. */
     List<String> about(ReviewRule rule) {
-        ApprovalRules rules = context.approvalRules(view, caller.namespace()).with(rule);
+        return about(rule, context.approvalRules(view, caller.namespace()).with(rule));
+    }
+
+    /** The same, if the namespace gets these rules, which include the new one. */
+    List<String> about(ReviewRule rule, ApprovalRules rules) {
         ReferenceAudit audit = new ReferenceAudit(context, caller, view);
         ReferenceGraph graph = context.references().graph(view);
         return graph.sources(caller.namespace(), rule.getGroup()).stream()

@@ -80,14 +80,7 @@ final class RuleChange implements Change<ReviewRuleResponse> {
                 .build();
         List<String> unreviewed = new ReferenceWarnings(context.config(), caller, rules.view()).about(next);
         if (!extended) {
-            new HarmCheck(allow, false)
-                    .add(
-                            Harm.UNREVIEWED_REFERENCES,
-                            unreviewed.isEmpty()
-                                    ? unreviewed
-                                    : Stream.concat(unreviewed.stream(), Stream.of(WHO_CAN_COVER))
-                                            .toList())
-                    .enforce();
+            refuseUnlessAllowed(unreviewed, allow);
         }
         warnings = Stream.concat(modeWarning(context.config().authorizer()).stream(), unreviewed.stream())
                 .toList();
@@ -101,12 +94,26 @@ final class RuleChange implements Change<ReviewRuleResponse> {
         }
         return Plan.of(RecordCommand.by(caller)
                 .whenNonePutAfter(StoredRules.PREFIX, revision)
-                .put(
-                        StoredRules.key(group),
-                        ApprovalRuleRecord.newBuilder()
-                                .setWithReferences(extended)
-                                .setWithoutImports(!extended)
-                                .build()));
+                .put(StoredRules.key(group), record(extended)));
+    }
+
+    static ApprovalRuleRecord record(boolean withReferences) {
+        return ApprovalRuleRecord.newBuilder()
+                .setWithReferences(withReferences)
+                .setWithoutImports(!withReferences)
+                .build();
+    }
+
+    /** Refuses a rule that does not cover references, if its group has some to entries that need no approval. */
+    static void refuseUnlessAllowed(List<String> unreviewed, List<String> allow) {
+        new HarmCheck(allow, false)
+                .add(
+                        Harm.UNREVIEWED_REFERENCES,
+                        unreviewed.isEmpty()
+                                ? unreviewed
+                                : Stream.concat(unreviewed.stream(), Stream.of(WHO_CAN_COVER))
+                                        .toList())
+                .enforce();
     }
 
     /** The permission to set a rule that reaches the entries of other groups. */
