@@ -29,7 +29,7 @@ final class ArgumentEncodingCheck {
             if (at >= 0 && !containsReplacementCharacter(rawCommandLine)) {
                 return "argument " + (i + 1) + ", character " + (at + 1)
                         + ": bytes that are not UTF-8 (expected: UTF-8 text; pass binary data in a file or"
-                        + " on standard input)";
+                        + " on standard input, and a key with --escaped)";
             }
         }
         return null;

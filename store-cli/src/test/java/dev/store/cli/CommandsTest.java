@@ -29,9 +29,11 @@ import dev.store.api.v1.TxnRequest;
 import dev.store.api.v1.TxnResponse;
 import dev.store.api.v1.TxnResult;
 import dev.store.cli.error.ExitCode;
+import dev.store.cli.print.Text;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -78,6 +80,24 @@ class CommandsTest {
             assertThat(request.getNamespace()).isEqualTo("shop");
             assertThat(request.getRevision()).isEqualTo(41);
             assertThat(request.getRead().getConsistency()).isEqualTo(ReadConsistency.READ_CONSISTENCY_SERIALIZABLE);
+        }
+    }
+
+    @Test
+    void anyKeyCanBeNamedAsItIsPrinted() throws IOException {
+        for (ByteString key : List.of(ByteString.copyFrom(BINARY), ByteString.copyFromUtf8("é\\x41\t\u0085\u202e\0"))) {
+            try (ScriptedMember member = holding(entry("k", "v"))) {
+                CommandRun.against(member.endpoint()).run("get", Text.line(key), "--escaped");
+                CommandRun.against(member.endpoint()).run("get", Text.line(key));
+
+                assertThat(member.requests())
+                        .extracting(request -> ((GetRequest) request).getKey())
+                        .containsExactly(key, ByteString.copyFromUtf8(Text.line(key)));
+                assertThat(CommandRun.against(member.endpoint())
+                                .run("get", "a\\xf", "--escaped")
+                                .exitCode())
+                        .isEqualTo(ExitCode.USAGE);
+            }
         }
     }
 

@@ -8,7 +8,6 @@ import dev.store.api.v1.KeyValue;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.command.CallCommand;
 import dev.store.cli.command.Context;
-import dev.store.cli.command.Input;
 import dev.store.cli.command.ReadFlags;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.print.Json;
@@ -63,7 +62,7 @@ public final class GetCommand extends CallCommand {
         }
         GetRequest request = GetRequest.newBuilder()
                 .setNamespace(namespace())
-                .setKey(Input.bytes(keys.key))
+                .setKey(keys.escapes.key(keys.key))
                 .setRead(read.options())
                 .setRevision(range.revision)
                 .build();

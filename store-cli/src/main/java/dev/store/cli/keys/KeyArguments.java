@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import dev.store.api.v1.KeySelector;
 import dev.store.api.v1.KeySpan;
 import dev.store.cli.command.FastOptions;
-import dev.store.cli.command.Input;
 import dev.store.cli.print.Text;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -21,6 +21,9 @@ public abstract class KeyArguments implements FastOptions {
 
     @Option(names = "--from-key", order = 2, description = "Select KEY and all keys after it.")
     boolean fromKey;
+
+    @Mixin
+    final EscapedOption escapes = new EscapedOption();
 
     /** The variant for commands that require KEY. */
     static final class Required extends KeyArguments {
@@ -74,7 +77,7 @@ public abstract class KeyArguments implements FastOptions {
         String key = key();
         return key == null
                 ? KeySelector.newBuilder().setPrefix(ByteString.EMPTY).build()
-                : selector(Input.bytes(key), prefix, fromKey, end == null ? null : Input.bytes(end));
+                : selector(escapes.key(key), prefix, fromKey, end == null ? null : escapes.key(end));
     }
 
     /** Builds a selector. At most one of {@code prefix}, {@code fromKey} and {@code end} may be set. */

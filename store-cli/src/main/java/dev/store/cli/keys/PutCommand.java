@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -88,6 +89,9 @@ public final class PutCommand extends CallCommand {
             description = "Fail with exit code 5 unless this lock is held with this fencing token.")
     List<String> requiredLocks = new ArrayList<>();
 
+    @Mixin
+    final EscapedOption escapes = new EscapedOption();
+
     public PutCommand(Context context) {
         super(context);
     }
@@ -98,7 +102,7 @@ public final class PutCommand extends CallCommand {
                 .setNamespace(namespace())
                 .setOperation(OperationIds.next())
                 .setPut(Put.newBuilder()
-                        .setKey(Input.bytes(key))
+                        .setKey(escapes.key(key))
                         .setValue(bytes())
                         .setLeaseId(lease)
                         .setReturnPrevious(previous)

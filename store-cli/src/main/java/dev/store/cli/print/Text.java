@@ -40,10 +40,11 @@ public final class Text {
             case '\t' -> text.append("\\t");
             case '\\' -> text.append("\\\\");
             default -> {
-                // Terminals interpret the C1 controls (0x80 to 0x9f) like escape sequences.
-                if (c < ' ' || (c >= 0x7f && c < 0xa0)) {
+                // Terminals interpret the C1 controls (0x80 to 0x9f) like escape sequences. They take two bytes, and \x
+                // means one.
+                if (c < ' ' || c == 0x7f) {
                     hex(text, c);
-                } else if (DisplayWidth.isInvisibleControl(c)) {
+                } else if (Character.isISOControl(c) || DisplayWidth.isInvisibleControl(c)) {
                     text.append(String.format(Locale.ROOT, "\\u%04x", (int) c));
                 } else {
                     text.append(c);

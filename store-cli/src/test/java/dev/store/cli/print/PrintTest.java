@@ -47,7 +47,7 @@ class PrintTest {
     @Test
     void controlCharactersAreEscaped() {
         assertThat(Text.line(ByteString.copyFromUtf8("a\tb\n\u001b[2Jé\u009b\\")))
-                .isEqualTo("a\\tb\\n\\x1b[2Jé\\x9b\\\\");
+                .isEqualTo("a\\tb\\n\\x1b[2Jé\\u009b\\\\");
         assertThat(Text.line(INVALID_UTF8)).isEqualTo("\\xffa\\x00");
     }
 
