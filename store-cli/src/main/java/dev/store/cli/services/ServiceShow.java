@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** The {@code store service show} command: describe where the calls to a service go, its callers and its instances. */
@@ -32,18 +33,19 @@ final class ServiceShow extends CallCommand {
     @Parameters(index = "0", paramLabel = "SERVICE", description = "Service name.")
     String service = "";
 
+    @Mixin
+    final DiscoveryReadFlags read = new DiscoveryReadFlags();
+
     ServiceShow(Context context) {
         super(context);
     }
 
     @Override
     protected int run(BlockingClient client) throws IOException {
-        DescribeServiceResponse response = client.unary(
-                TrafficGrpc.getDescribeServiceMethod(),
-                DescribeServiceRequest.newBuilder()
-                        .setNamespace(namespace())
-                        .setService(service)
-                        .build());
+        DescribeServiceRequest.Builder request =
+                DescribeServiceRequest.newBuilder().setNamespace(namespace()).setService(service);
+        read.options().ifPresent(request::setRead);
+        DescribeServiceResponse response = client.unary(TrafficGrpc.getDescribeServiceMethod(), request.build());
         // A service can consist of a copy, or of a traffic policy that routes to other services.
         boolean known = response.hasSummary()
                 || response.getAlternativesCount() > 0

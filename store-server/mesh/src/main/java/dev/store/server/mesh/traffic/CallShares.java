@@ -15,8 +15,10 @@ import dev.store.server.discovery.request.InstanceKey;
 import dev.store.server.discovery.view.ServiceStanding;
 import java.math.BigDecimal;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -51,18 +53,22 @@ final class CallShares {
                 .findFirst()
                 .orElse(Balancing.BALANCING_WEIGHTED);
         this.targets = routes.targets(called);
-        targets.forEach(this::divide);
+        // A list of instances that several other routes share is visited once.
+        Set<List<InstanceState>> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+        for (ServiceRoutes.Target target : targets) {
+            List<InstanceState> instances = target.serving();
+            CallDestination to = target.destination();
+            if (instances != null
+                    && to.getService().equals(service)
+                    && (visited.add(instances) || to.getDefaultRoute())) {
+                divide(to.getDefaultRoute() ? to.getPercent() : 0, instances);
+            }
+        }
         called.instances().forEach(one -> offered.add(key(one)));
         called.serving().forEach(one -> serving.add(key(one)));
     }
 
-    private void divide(ServiceRoutes.Target target) {
-        List<InstanceState> instances = target.serving();
-        if (instances == null || !target.destination().getService().equals(service)) {
-            return;
-        }
-        double percent =
-                target.destination().getDefaultRoute() ? target.destination().getPercent() : 0;
+    private void divide(double percent, List<InstanceState> instances) {
         long total = instances.stream().mapToLong(this::appliedWeight).sum();
         instances.forEach(one -> percents.merge(key(one), percent * appliedWeight(one) / total, Double::sum));
     }
@@ -141,7 +147,7 @@ final class CallShares {
         }
         boolean oneRoute =
                 targets.stream().allMatch(other -> other.destination().getDefaultRoute());
-        String route = to.getRoute().isEmpty() ? " that match no route" : " of route " + to.getRoute();
+        String route = to.getRoute().isEmpty() ? " that match no route" : " of route \"" + to.getRoute() + "\"";
         String version = to.getSubset().isEmpty() && to.getService().equals(service)
                 ? called.policy().getDefaultVersion()
                 : "";

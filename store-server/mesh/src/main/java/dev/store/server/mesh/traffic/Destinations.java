@@ -1,6 +1,7 @@
 package dev.store.server.mesh.traffic;
 
 import com.google.common.collect.Lists;
+import dev.store.api.internal.WorkBudget;
 import dev.store.api.traffic.NearestZone;
 import dev.store.api.traffic.RouteMatching;
 import dev.store.api.traffic.TrafficShares;
@@ -25,8 +26,10 @@ import dev.store.server.mesh.policy.FlatRoute;
 import dev.store.server.mesh.policy.PortProtocols;
 import dev.store.server.mesh.policy.ResolvedPolicy;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -39,6 +42,8 @@ import org.jspecify.annotations.Nullable;
 final class Destinations {
     /** The most instances that are listed. */
     private static final int MAX_LISTED = 100;
+
+    private static final long STEPS_PER_INSTANCE = 100;
 
     /**
      * A service as the caller may see it.
@@ -61,6 +66,9 @@ final class Destinations {
     private final String zone;
     private final boolean verifiesInstances;
     private final Function<String, VisibleService> services;
+
+    /** Many routes can have the same target. They share one list. */
+    private final Map<TrafficTarget, List<InstanceState>> servingByTarget = new HashMap<>();
 
     /**
      * @param zone the caller's zone; empty if it is not known
@@ -190,7 +198,15 @@ final class Destinations {
         if (seen.hidden()) {
             return null;
         }
-        return seen.service() == null ? List.of() : serving(seen.service(), target);
+        ResolvedService service = seen.service();
+        return service == null
+                ? List.of()
+                : servingByTarget.computeIfAbsent(
+                        target.toBuilder().clearWeight().clearTls().build(), one -> {
+                            WorkBudget.spend(
+                                    STEPS_PER_INSTANCE * service.serving().size());
+                            return serving(service, one);
+                        });
     }
 
     /** Counts the instances that any call can reach. The policy must have {@linkplain #withOnly only this target}. */
@@ -211,6 +227,7 @@ final class Destinations {
             if (serving == null) {
                 return size;
             }
+            WorkBudget.spend(STEPS_PER_INSTANCE * serving.size());
             serving.forEach(one -> reached.add(InstanceKey.of(one.getInstance())));
         }
         return size.setInstances(reached.size());

@@ -43,7 +43,12 @@ final class ExplainRequests {
 
     /** Computes an explanation on the pool for searches, from views that are up to date. */
     static <T> CompletableFuture<T> compute(Records records, Caller caller, LongFunction<T> explainAt) {
-        return records.fresh(ReadOptions.getDefaultInstance())
+        return compute(records, ReadOptions.getDefaultInstance(), caller, explainAt);
+    }
+
+    static <T> CompletableFuture<T> compute(
+            Records records, ReadOptions read, Caller caller, LongFunction<T> explainAt) {
+        return records.fresh(read)
                 .thenCompose(revision -> records.reads()
                         .pool()
                         .searches()

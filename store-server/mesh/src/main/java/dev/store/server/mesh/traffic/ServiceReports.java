@@ -14,11 +14,13 @@ import dev.store.api.v1.DescribeServiceRequest;
 import dev.store.api.v1.DescribeServiceResponse;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.InstanceState;
+import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ServiceCaller;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.discovery.DiscoveryModule;
 import dev.store.server.discovery.registry.OperatorChanges;
 import dev.store.server.discovery.request.InstanceRequests;
@@ -28,6 +30,7 @@ import dev.store.server.discovery.view.ServiceSnapshot;
 import dev.store.server.discovery.view.ServiceStanding;
 import dev.store.server.kernel.auth.MethodPermission;
 import dev.store.server.kernel.module.ServerContext;
+import dev.store.server.kernel.read.Reads;
 import dev.store.server.kernel.records.OptimisticRetry;
 import dev.store.server.mesh.policy.TrafficPolicies;
 import dev.store.server.peer.v1.ServiceClientsRequest;
@@ -73,8 +76,11 @@ final class ServiceReports {
 
     CompletableFuture<DescribeServiceResponse> describe(Caller caller, DescribeServiceRequest request) {
         String service = InstanceRequests.name("service", request.getService());
+        ReadOptions read = request.hasRead() ? request.getRead() : Reads.LOCAL;
+        Requests.read(read);
         return ExplainRequests.compute(
                         context.records(),
+                        read,
                         caller,
                         revision -> describeCalls(caller, service)
                                 .setHeader(context.headers().at(revision)))

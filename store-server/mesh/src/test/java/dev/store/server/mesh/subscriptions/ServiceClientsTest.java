@@ -14,6 +14,7 @@ import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigSubscription;
 import dev.store.api.v1.DescribeServiceRequest;
 import dev.store.api.v1.DescribeServiceResponse;
+import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ServiceCaller;
 import dev.store.api.v1.SubscriptionCommand;
 import dev.store.api.v1.TrafficGrpc;
@@ -61,6 +62,7 @@ class ServiceClientsTest {
                             CLUSTER.get().node(0).channel())
                     .describeService(DescribeServiceRequest.newBuilder()
                             .setService("shop")
+                            .setRead(ReadOptions.getDefaultInstance())
                             .build());
             last.set(response);
             return response.getOmissionsCount() == 0 && expected.test(response);

@@ -211,7 +211,7 @@ class ServiceReportsTest {
 
         assertThat(dryRun(change(Action.ACTION_DEREGISTER, "b")).getAfter().getProblemsList())
                 .containsExactly(
-                        "all calls of route r (policy of web) fail, because pay subset green has no available instance");
+                        "all calls of route \"r (policy of web)\" fail, because pay subset green has no available instance");
         ServiceCalls after = make(change(Action.ACTION_DRAIN, "a")).getAfter();
         assertThat(after.getFailingPercent()).isEqualTo(100);
         assertThat(after.getProblemsList())
