@@ -112,10 +112,9 @@ test("a service that fails over shows it, and is not deleted", async ({ page, op
     await call("discovery/set-policy", { namespace, service: "basic", policy: { standby_for: ["pay"] } });
     await call("discovery/set-policy", { namespace, service: "pay", policy: { failover: ["service:basic"] } });
     await open("services", { service: "pay" });
-    await expect(page.locator("main")).toContainText("Callers now get the instances of service:basic");
+    await expect(page.locator("main")).toContainText("Calls go to service:basic");
 
     await button(page, "Delete service").click();
-    await button(page.getByRole("dialog"), "Delete").click();
     await expect(page.getByRole("dialog").getByRole("alert")).toContainText("--unset failover");
     expect((await call("discovery/resolve", { namespace, service: "pay" })).instances).toHaveLength(1);
 });

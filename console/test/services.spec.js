@@ -1,16 +1,6 @@
 import { proxyAddresses, startEnvoy } from "./support/envoy.js";
-import {
-    base64,
-    button,
-    call,
-    cli,
-    expect,
-    expectAccessible,
-    HOSTILE,
-    test,
-    text,
-    tokenFor,
-} from "./support/fixtures.js";
+import { base64, button, call, cli, expect, expectAccessible, HOSTILE, test, tokenFor } from "./support/fixtures.js";
+import { row, store } from "./support/services.js";
 
 const POLICY = `service: shop
 timeout: 2s
@@ -33,39 +23,7 @@ routes:
       - {subset: canary, weight: 5}
 `;
 
-/** Reads and writes the services of a namespace behind the page's back. */
-function store(namespace) {
-    const key = { group: "store.traffic", name: "shop" };
-    return {
-        register: (service, id, more = {}) =>
-            call("discovery/register", {
-                namespace,
-                instance: {
-                    service,
-                    id,
-                    node: "host",
-                    address: "127.0.0.1",
-                    ports: [{ number: 8080 }],
-                    version: "1",
-                    ...more,
-                },
-            }),
-        instances: async () =>
-            (await call("discovery/resolve", { namespace, service: "shop", every: true })).instances.map(
-                (state) => state.instance,
-            ),
-        publish: (content, to = key, allow = []) =>
-            call("config/publish", {
-                namespace,
-                allow,
-                drafts: [{ key: to, type: "CONFIG_TYPE_YAML", content: base64(content) }],
-            }),
-        content: async (of = key) => text((await call("config/get", { namespace, key: of })).entry.content),
-    };
-}
-
 const link = (page, name) => page.getByRole("main").getByRole("link", { name, exact: true });
-const row = (page, content) => page.getByRole("row").filter({ hasText: content });
 
 test("a failing instance is found, drained, weighted and deregistered", async ({ page, open, namespace }) => {
     const services = store(namespace);
@@ -85,7 +43,7 @@ test("a failing instance is found, drained, weighted and deregistered", async ({
 
     await link(page, "shop").click();
     await button(page, "Drain shop-1").click();
-    await expect(dialog).toContainText("shop has no other available instance");
+    await expect(dialog).toContainText("Afterwards, all calls fail, because shop has no available instance.");
     await button(dialog, "Drain").click();
     await expect(row(page, "shop-1")).toContainText("Draining");
     await expect(row(page, "shop-2")).toContainText(HOSTILE);
@@ -109,17 +67,19 @@ test("a failing instance is found, drained, weighted and deregistered", async ({
     await expectAccessible(page);
     await button(page, "Weight shop-2").click();
     await dialog.getByRole("spinbutton").fill("300");
-    await expect(dialog).toContainText("75% of the total weight");
+    await expect(dialog).toContainText("50% now, and 75% afterwards");
     await button(dialog, "Set weight").click();
     await expect.poll(services.instances).toMatchObject([{ draining: false }, { weight: 300 }]);
     await expect(page.getByText("300, set by an operator")).toBeVisible();
     await button(page, "Weight shop-2").click();
+    await dialog.getByRole("spinbutton").clear();
     await dialog.getByRole("checkbox").check();
+    await expect(dialog).toContainText("gets the weight 100");
     await button(dialog, "Set weight").click();
     await expect(page.locator(".facts")).toContainText(/Weight\s*100\s/);
 
     await button(page, "Deregister shop-2").click();
-    await expect(dialog).toContainText("shop keeps 1 available instance");
+    await expect(dialog).toContainText("then go to 1 instance (now 2)");
     await button(dialog, "Deregister").click();
     await expect(page.locator("tbody tr")).toHaveText([/shop-1/]);
     await call("discovery/deregister", { namespace, ref: { ...ref, id: "shop-1" } });
@@ -134,10 +94,16 @@ test("the slider shifts a canary, and keeps comments and a concurrent change", a
     await services.register("shop", "shop-1");
     await open("services", { service: "shop", tab: "traffic" });
     await expect(link(page, "Create a policy")).toBeVisible();
+    const example = await page.locator(".policy-example").textContent();
+    const explained = await call("traffic/explain", { namespace, service: "shop", path: "/", policy: example });
+    expect(explained.destinations).toMatchObject([{ weight: 95 }, { weight: 5 }]);
     await services.publish(POLICY);
-    await expect(page.getByText("canary has no available instance")).toBeVisible();
+    await expect(page.getByText('5% of the calls of route "all" fail')).toBeVisible();
+    await page.getByRole("slider").fill("50");
+    await expect(page.getByText("its share of the requests would fail")).toBeVisible();
     await services.register("shop", "shop-2", { version: "2" });
-    await expect(page.getByText("canary has no available instance")).toBeHidden();
+    await expect(page.getByText("its share of the requests would fail")).toBeHidden();
+    await expect(page.getByText('5% of the calls of route "all" fail')).toBeHidden();
 
     await page.getByRole("slider").fill("24");
     await page.getByRole("slider").press("ArrowRight");
@@ -285,6 +251,56 @@ test("a real Envoy is shown with its warning, and with the versions that it acce
     await expect(page.getByText("This proxy is not connected")).toBeVisible();
 });
 
+test("the list of gateways marks the one that a real Envoy has rejected", async ({ page, open, namespace }) => {
+    const services = store(namespace);
+    const [address, other] = proxyAddresses(2);
+    const publish = (name, listen, match = "") => {
+        const [host, port] = listen.split(":");
+        const hosts = `[{names: ["*"], routes: [{${match}response: {status: 404}}]}]`;
+        return services.publish(`listeners: [{address: ${host}, port: ${port}}]\nhosts: ${hosts}`, {
+            group: "store.gateway",
+            name,
+        });
+    };
+    await publish("edge", address);
+    await publish("idle", other);
+    const stop = await startEnvoy({ namespace, node: `envoy-${namespace}`, gateway: "edge" }, (bootstrap) => {
+        bootstrap.layered_runtime.layers[0].static_layer["re2.max_program_size.error_level"] = 100;
+    });
+    try {
+        await open("services", { gateway: "edge" });
+        await expect(page.getByText("Accepted by 1 of 1 proxy")).toBeVisible();
+        await link(page, "Gateways").click();
+        await publish("edge", address, 'match: {pathRegex: "/[0-9a-f]{200}"}, ');
+        await expect(row(page, "Rejected by a proxy")).toHaveText([/edge/]);
+    } finally {
+        await stop();
+    }
+});
+
+test("the search finds ids, tags and versions and stays, and the tile's link keeps warnings", async ({
+    page,
+    open,
+    namespace,
+}) => {
+    const services = store(namespace);
+    const checks = (initial) => [{ name: "disk", reported: {}, initial }];
+    await services.register("shop", "first", { tags: ["blue"], checks: checks("HEALTH_STATUS_WARNING") });
+    await services.register("shop", "second", { version: "7.1.4" });
+    await services.register("cart", "third", { checks: checks("HEALTH_STATUS_CRITICAL") });
+    await services.register("bank", "fourth");
+    await open("");
+    await page.locator(".tile").filter({ hasText: "2" }).filter({ hasText: "1 critical, 1 warning" }).click();
+    await expect(page.locator("tbody tr")).toHaveText([/cart/, /shop/]);
+    await button(page, "All 3").click();
+    for (const [word, service] of Object.entries({ blue: /shop/, third: /cart/, "7.1.4": /shop/ })) {
+        await page.getByRole("searchbox").fill(word);
+        await expect(page.locator("tbody tr")).toHaveText([service]);
+    }
+    await link(page, "shop").click();
+    await expect(page.locator("tbody tr")).toHaveText([/second/]);
+});
+
 test("windows opened from a link are signed in, and three of them do not block requests", async ({
     page,
     open,
@@ -332,7 +348,9 @@ test("a service is found by its address, and its draining host is explained and 
     await expect(page.getByText("The node is draining")).toBeHidden();
     expect(await services.instances()).toMatchObject([{ draining: false }]);
     await button(row(page, "shop"), "Drain 8080").click();
-    await expect(page.getByRole("dialog")).toContainText("shop has no other available instance");
+    await expect(page.getByRole("dialog")).toContainText(
+        "Afterwards, all calls fail, because shop has no available instance.",
+    );
 });
 
 test("a role with prefix grants sees its own counts, services and hosts, without a denial", async ({
@@ -370,9 +388,12 @@ test("a role with prefix grants sees its own counts, services and hosts, without
     page.on("response", (response) => response.status() === 403 && denied.push(response.url()));
     await open("", {}, { token: await tokenFor(namespace) });
     await expect(page.locator(".tile .figure")).toHaveText(["1", "1", "1", "0"]);
-    await expect(page.getByText("weight 100 → 5")).toBeVisible();
+    await expect(page.getByText("weight 100 to 5")).toBeVisible();
     await page.locator(".tile").first().click();
     await expect(page.locator("tbody tr")).toHaveText([/shop/]);
+    await link(page, "shop").click();
+    await expect(row(page, "shop-1")).toContainText("it is critical");
+    await page.goBack();
     await link(page, "Hosts").click();
     await expect(page.locator("tbody tr")).toHaveText([/host.*Critical/s]);
     await link(page, "Gateways").click();

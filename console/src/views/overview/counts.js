@@ -85,7 +85,7 @@ export class Counts {
         const states = [critical && `${number(critical)} critical`, warning && `${number(warning)} warning`].filter(
             Boolean,
         );
-        const health = critical ? "critical" : warning ? "warning" : undefined;
+        const health = critical || warning ? "unhealthy" : undefined;
         return [
             tile(
                 { label: "Services", icon: "services", link: href("services"), error },

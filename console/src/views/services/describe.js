@@ -163,3 +163,35 @@ export function settingLines(settings) {
 export function targetName({ service, subset }) {
     return present(service, subset).join(" / ") || "All instances";
 }
+
+/** @type {Record<Api<"Balancing">, string>} */
+export const BALANCING = {
+    BALANCING_UNSPECIFIED: "",
+    BALANCING_ROUND_ROBIN: "Round robin",
+    BALANCING_RANDOM: "Random",
+    BALANCING_WEIGHTED: "Weighted round robin",
+    BALANCING_LEAST_REQUESTS: "Least requests",
+    BALANCING_PEAK_EWMA: "Peak EWMA",
+    BALANCING_CONSISTENT_HASH: "Consistent hash",
+};
+
+/** The prefix of a failover target that is a service and not a region. */
+export const STANDBY = "service:";
+
+/** @param {string} target a failover target */
+export function placeName(target) {
+    return target.startsWith(STANDBY) ? `standby ${target.slice(STANDBY.length)}` : target;
+}
+
+/**
+ * Three digits, so that a small share does not look like none.
+ * @param {number} value
+ */
+export function percent(value) {
+    return `${Number(value.toPrecision(3))}%`;
+}
+
+/** @param {string} phrase one of the node's notes, which begin with a plain word in lower case */
+export function statement(phrase) {
+    return `${phrase.charAt(0).toUpperCase()}${phrase.slice(1)}.`;
+}

@@ -1,46 +1,39 @@
-// The dialogs that change an instance or delete a service.
+// The dialogs that change an instance or delete a service. Each shows the node's dry run.
 import { html, nothing } from "lit";
 import { call } from "../../core/api.js";
-import { count, printable } from "../../core/format.js";
+import { count, number, printable } from "../../core/format.js";
 import { href, navigate, route } from "../../core/router.js";
 import { can } from "../../core/session.js";
 import { openDialog } from "../../ui/dialog.js";
 import { icon } from "../../ui/icons.js";
-import { field, inputValue, notice } from "../../ui/parts.js";
+import { field, notice } from "../../ui/parts.js";
+import { confirmPlan } from "../../ui/plan-dialog.js";
 import { toast } from "../../ui/toast.js";
-import { addressOf, weightOf } from "./describe.js";
-import { isAvailable } from "./health.js";
+import { callNotices } from "./calls.js";
+import { percent, statement, weightOf } from "./describe.js";
 import { DRAIN_REASON } from "./hosts.js";
 import { NODES } from "./registry.js";
 
 /** @typedef {import("./registry.js").Registered} Registered */
-
-/**
- * A dialog for an instance. `others` are the other available instances of its service.
- * @typedef {(state: Registered, others: Registered[]) => Promise<unknown>} Action
- */
+/** @typedef {ApiRequest<"traffic/change-service">} Change */
+/** @typedef {Api<"ChangeServiceResponse">} Effect */
 
 const MAX_WEIGHT = 6_553_500;
-const UNDRAINED = { draining: false, metadata_removed: [DRAIN_REASON] };
 
 /**
  * @param {Registered} state
- * @param {Registered[]} instances includes all instances of the service
  * @param {boolean} [compact] for a row of a table
  */
-export function instanceActions(state, instances, compact = false) {
-    /** @type {(label: string, action: Action, content?: unknown) => unknown} */
+export function instanceActions(state, compact = false) {
+    /** @type {(label: string, action: (state: Registered) => unknown, content?: unknown) => unknown} */
     const button = (label, action, content = label) => {
-        const open = () =>
-            action(
-                state,
-                instances.filter(
-                    (other) =>
-                        other !== state && other.instance.service === state.instance.service && isAvailable(other),
-                ),
-            );
         const classes = `${compact ? "small" : ""} ${action === deregister ? "danger" : ""}`;
-        return html`<button class=${classes} title=${label} aria-label="${label} ${state.instance.id}" @click=${open}>
+        return html`<button
+            class=${classes}
+            title=${label}
+            aria-label="${label} ${state.instance.id}"
+            @click=${() => action(state)}
+        >
             ${content}
         </button>`;
     };
@@ -49,137 +42,140 @@ export function instanceActions(state, instances, compact = false) {
     ${button("Deregister", deregister, html`${icon("trash")}${compact ? nothing : "Deregister"}`)}`;
 }
 
-/** @param {Api<"Instance">} instance */
-function requestFor({ service, node, id }) {
-    return { namespace: route.value.namespace, ref: { service, node, id } };
-}
-
-/** @param {Api<"Instance">} instance */
-function location(instance) {
-    return html`<strong>${printable(addressOf(instance))}</strong> on ${printable(instance.node)}`;
-}
-
 /**
- * Says what the service is left with once an instance gets no requests.
- * @param {Registered} state
- * @param {Registered[]} others
+ * Shows the effect of a change, and makes the change only if it still has that effect.
+ * @param {Pick<import("../../ui/plan-dialog.js").PlanOptions<Effect, void>, "title" | "confirm" | "danger" | "inputs" | "body">} dialog
+ * @param {(values: FormData) => Change} change
+ * @param {(effect: Effect) => void} done
  */
-function remainder(state, others) {
-    const { service, version } = state.instance;
-    if (!others.length)
-        return notice("warning", `${service} has no other available instance, so requests to it will fail.`);
-    const left = `${service} keeps ${count(others.length, "available instance")}`;
-    if (version && isAvailable(state) && !others.some(({ instance }) => instance.version === version))
-        return notice(
-            "warning",
-            `${left}, but none of version ${printable(version)}. Requests that are routed to this version will fail.`,
-        );
-    return notice("info", `${left}.`);
+function confirmChange(dialog, change, done) {
+    const { namespace } = route.value;
+    return confirmPlan({
+        ...dialog,
+        plan: (values) => call("traffic/change-service", { namespace, ...change(values), dry_run: true }),
+        outcome: ({ effect }) => effect,
+        submit: async ({ effect }, values) =>
+            done(await call("traffic/change-service", { namespace, ...change(values), if_effect: effect })),
+    });
 }
 
 /**
  * @param {Api<"Instance">} instance
- * @param {ApiRequest<"discovery/update-instance">} changes
- * @param {string} result
+ * @param {Change["action"]} action
+ * @returns {Change}
  */
-async function update(instance, changes, result) {
-    const { still_draining } = await call("discovery/update-instance", { ...requestFor(instance), ...changes });
-    toast(`${printable(instance.id)} ${result}${still_draining ? ", but its application still drains it" : ""}.`);
+function changeOf({ service, node, id }, action) {
+    return { service, node, id, action };
 }
 
-/** @type {Action} */
-function drain(state, others) {
-    const { instance } = state;
-    return openDialog({
-        title: `Drain ${printable(instance.id)}?`,
-        body: () =>
-            html`<p>
-                    ${location(instance)} stays registered, but gets no new requests until you undrain it, even if it
-                    restarts, or is removed and returns within 24 hours.
-                </p>
-                ${remainder(state, others)}`,
-        confirm: "Drain",
-        danger: true,
-        submit: () => update(instance, { draining: true }, "is draining"),
-    });
+/** @param {Effect} effect */
+function location({ instance_before: instance }) {
+    return instance && html`<strong>${printable(instance.address)}</strong> on ${printable(instance.node)}`;
 }
 
-/** @type {Action} */
-function undrain({ instance, node }) {
-    return openDialog({
-        title: `Undrain ${printable(instance.id)}?`,
-        body: () =>
-            html`<p>${location(instance)} gets requests again while it is healthy.</p>
-                ${node?.instance?.draining ? notice("warning", "Its node is draining too, and must be undrained separately.") : nothing}`,
-        confirm: "Undrain",
-        submit: () => update(instance, UNDRAINED, "was undrained"),
-    });
+/**
+ * @param {string} service
+ * @param {Effect} effect
+ */
+function consequences(service, { before, after, instance_before, instance_after }) {
+    if (!before || !after) return nothing;
+    const why = instance_after?.reason ? ` (${instance_after.reason})` : "";
+    const share = `Its share of the calls is ${percent(instance_before?.percent ?? 0)} now, and ${percent(instance_after?.percent ?? 0)} afterwards${why}.`;
+    const called = `The calls to ${service} then go to ${count(after.called_instances, "instance")} (now ${number(before.called_instances)}).`;
+    return html`${notice("info", `${share} ${called}${before.failover && !after.failover ? " The failover ends." : ""}`)}
+    ${callNotices(after, "afterwards, ")}
+    ${after.notes.length ? html`<small>${after.notes.map(statement).join(" ")}</small>` : nothing}`;
 }
 
-/** @type {Action} */
-function setWeight({ instance, override }, others) {
-    const rest = others.reduce((sum, other) => sum + weightOf(other.instance), 0);
-    let weight = weightOf(instance);
-    return openDialog({
-        title: `Weight of ${printable(instance.id)}`,
-        body: (render) => {
-            /** @param {Event} event */
-            const onInput = (event) => {
-                weight = Number(inputValue(event));
-                render();
-            };
-            const hint =
-                weight >= 1
-                    ? `${Number(((100 * weight) / (weight + rest)).toPrecision(3))}% of the total weight, beside ${count(others.length, "other available instance")}.`
-                    : "The smallest weight is 1. To stop all requests, drain the instance.";
-            const input = field(
-                "Weight",
-                html`<input
-                    type="number"
-                    required
-                    min="1"
-                    max=${MAX_WEIGHT}
-                    value=${weightOf(instance)}
-                    @input=${onInput}
-                />`,
-                hint,
-            );
-            const reset = html`<label class="check"
-                ><input type="checkbox" name="reset" />Use the application's own weight instead</label
-            >`;
-            return html`${input}
-                <p class="muted">This weight replaces the application's own, also after a restart.</p>
-                ${override?.weight ? reset : nothing}`;
-        },
-        confirm: "Set weight",
-        submit: (values) =>
-            values.has("reset")
-                ? update(instance, { reset_weight: true }, "has its own weight again")
-                : update(instance, { weight }, `now has the weight ${weight}`),
-    });
+/** @param {Registered} state */
+function drain({ instance }) {
+    const name = printable(instance.id);
+    /** @param {Effect} effect */
+    const body = (effect) =>
+        html`<p>
+                ${location(effect)} stays registered, but gets no new requests until you undrain it, even if it
+                restarts, or is removed and returns within 24 hours.
+            </p>
+            ${consequences(instance.service, effect)}`;
+    return confirmChange(
+        { title: `Drain ${name}?`, confirm: "Drain", danger: true, body },
+        () => changeOf(instance, "ACTION_DRAIN"),
+        () => toast(`${name} is draining.`),
+    );
 }
 
-/** @type {Action} */
-function deregister(state, others) {
-    const { instance, checks } = state;
-    return openDialog({
-        title: `Deregister ${printable(instance.id)}?`,
-        body: () =>
-            html`<p>
-                    This removes
-                    ${location(instance)}${checks.length ? `, with its ${count(checks.length, "check")}` : ""}. The
-                    process is not stopped.
-                    ${Number(instance.ttl_ms) ? "If it still sends heartbeats, it will register again. To keep requests away from it, drain it instead." : nothing}
-                </p>
-                ${remainder(state, others)}`,
-        confirm: "Deregister",
-        danger: true,
-        submit: async () => {
-            const { found } = await call("discovery/deregister", requestFor(instance));
-            toast(`${printable(instance.id)} was ${found ? "" : "already "}deregistered.`);
+/** @param {Registered} state */
+function undrain({ instance }) {
+    const name = printable(instance.id);
+    /** @param {Effect} effect */
+    const body = (effect) =>
+        html`<p>This ends the drain of ${location(effect)}.</p>
+            ${consequences(instance.service, effect)}`;
+    return confirmChange(
+        { title: `Undrain ${name}?`, confirm: "Undrain", body },
+        () => changeOf(instance, "ACTION_UNDRAIN"),
+        ({ instance_after: after }) =>
+            toast(`${name} was undrained${after?.called === false ? `, but gets no calls: ${after.reason}` : ""}.`),
+    );
+}
+
+/** @param {Registered} state */
+function setWeight({ instance, override }) {
+    const name = printable(instance.id);
+    let reset = false;
+    /** @param {() => void} update */
+    const inputs = (update) => {
+        const toggle = () => {
+            reset = !reset;
+            update();
+        };
+        const weight = html`<input
+            type="number"
+            name="weight"
+            required
+            min="1"
+            max=${MAX_WEIGHT}
+            value=${weightOf(instance)}
+            ?disabled=${reset}
+        />`;
+        const own = html`<label class="check"
+            ><input type="checkbox" @input=${toggle} />Use the application's own weight instead</label
+        >`;
+        return html`${field("Weight", weight, "It replaces the application's own, also after a restart. To stop all requests, drain the instance.")}
+        ${override?.weight ? own : nothing}`;
+    };
+    /** @param {Effect} effect */
+    const body = (effect) =>
+        html`<p>${location(effect)} gets the weight ${number(effect.instance_after?.weight ?? 0)}.</p>
+            ${consequences(instance.service, effect)}`;
+    return confirmChange(
+        { title: `Weight of ${name}`, confirm: "Set weight", inputs, body },
+        (values) =>
+            reset
+                ? changeOf(instance, "ACTION_RESET_WEIGHT")
+                : { ...changeOf(instance, "ACTION_SET_WEIGHT"), weight: Number(values.get("weight")) },
+        ({ instance_after }) => toast(`${name} now has the weight ${instance_after?.weight}.`),
+    );
+}
+
+/** @param {Registered} state */
+function deregister({ instance }) {
+    const name = printable(instance.id);
+    /** @param {Effect} effect */
+    const body = (effect) =>
+        html`<p>
+                This removes ${location(effect)} with its checks. The process is not stopped.
+                ${Number(instance.ttl_ms) ? "If it still sends heartbeats, it will register again. To keep requests away from it, drain it instead." : nothing}
+            </p>
+            ${consequences(instance.service, effect)}`;
+    return confirmChange(
+        { title: `Deregister ${name}?`, confirm: "Deregister", danger: true, body },
+        () => changeOf(instance, "ACTION_DEREGISTER"),
+        () => {
+            toast(`${name} was deregistered.`);
             if (route.value.params.id) navigate(href("services", { service: instance.service }), { replace: true });
         },
-    });
+    );
 }
 
 /**
@@ -203,7 +199,11 @@ export function hostDrainNotice(record) {
                     <p class="muted">${reason}</p>`,
             confirm: "Undrain",
             submit: async () => {
-                await call("discovery/update-instance", { ...requestFor(host), ...UNDRAINED });
+                await call("discovery/update-instance", {
+                    namespace: route.value.namespace,
+                    ref: { service: NODES, node: host.node, id: host.id },
+                    draining: false,
+                });
                 toast(`${printable(host.node)} was undrained.`);
             },
         });
@@ -218,19 +218,19 @@ export function hostDrainNotice(record) {
 
 /** @param {string} service */
 export function deleteService(service) {
-    return openDialog({
-        title: `Delete ${service}?`,
-        body: () =>
-            html`<p>
-                The service has no local instances. This removes its name, its settings for protection and load
-                balancing, and the drains and weights of its former instances. A traffic policy is not deleted.
-            </p>`,
-        confirm: "Delete",
-        danger: true,
-        submit: async () => {
-            await call("discovery/forget-service", { namespace: route.value.namespace, service });
+    /** @param {Effect} effect */
+    const body = ({ after }) =>
+        html`<p>
+                The service has no instances and no failover. This removes its name, its settings for protection and
+                load balancing, and the drains and weights of its former instances. A traffic policy is not deleted.
+            </p>
+            ${after && callNotices(after, "afterwards, ")}`;
+    return confirmChange(
+        { title: `Delete ${service}?`, confirm: "Delete", danger: true, body },
+        () => ({ service, action: "ACTION_DELETE" }),
+        () => {
             toast(`Deleted ${service}.`);
             navigate(href("services"), { replace: true });
         },
-    });
+    );
 }

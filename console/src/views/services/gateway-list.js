@@ -4,11 +4,15 @@ import { Query } from "../../core/query.js";
 import { href } from "../../core/router.js";
 import { View } from "../../core/view.js";
 import { icon } from "../../ui/icons.js";
-import { loaded, pageHeader } from "../../ui/parts.js";
+import { errorNotice, loaded, pageHeader } from "../../ui/parts.js";
 import { hostName, listenerName } from "./describe.js";
 import { stateBadge } from "./health.js";
 import { emptyCard, filteredTable, inNamespace, sectionTabs, tags } from "./parts.js";
 import { GATEWAY, mayAccess, readableGateways, refreshOnPublication } from "./policies.js";
+import { POLL_MS } from "./registry.js";
+
+/** The most gateways in one request for the rollout status. */
+const BATCH = 64;
 
 /**
  * @param {{namespace: string}} request
@@ -25,9 +29,37 @@ async function loadGateways({ namespace }, signal) {
     return { gateways: pages.flatMap((page) => page.gateways) };
 }
 
+/**
+ * The gateways whose current version a proxy has rejected. A response has only the sum for its gateways, so those of a batch with a
+ * rejection are asked for one by one.
+ * @param {{namespace: string, names: string[]}} request
+ * @param {AbortSignal} signal
+ */
+async function loadRejected({ namespace, names }, signal) {
+    /** @param {string[]} gateways */
+    const isRejected = async (gateways) =>
+        (await call("xds/rollout", { namespace, gateways }, { signal })).rejected > 0;
+    /** @type {Set<string>} */
+    const rejected = new Set();
+    for (let start = 0; start < names.length; start += BATCH) {
+        const batch = names.slice(start, start + BATCH);
+        for (const name of (await isRejected(batch)) ? batch : []) if (await isRejected([name])) rejected.add(name);
+    }
+    return rejected;
+}
+
 /** The gateways of the namespace that the user may read. */
 class GatewayList extends View {
     #gateways = new Query(this, () => ({ namespace: this.namespace }), loadGateways);
+    #rejected = new Query(
+        this,
+        () => {
+            const names = this.#gateways.value?.gateways.map(({ spec }) => spec?.gateway ?? "");
+            return names && { namespace: this.namespace, names };
+        },
+        loadRejected,
+        { everyMs: POLL_MS, keep: true },
+    );
 
     constructor() {
         super();
@@ -46,13 +78,16 @@ class GatewayList extends View {
             command: writable ? inNamespace("store gateway apply -f gateway.yaml") : undefined,
         });
         return html`${pageHeader({ title: "Gateways", description: "Entry points that route outside requests to services.", actions: writable ? create : nothing })}
-        ${sectionTabs("gateways")}
-        ${loaded(this.#gateways, ({ gateways }) => (gateways.length ? gatewayTable(gateways) : none))}`;
+        ${sectionTabs("gateways")} ${errorNotice(this.#rejected.error)}
+        ${loaded(this.#gateways, ({ gateways }) => (gateways.length ? gatewayTable(gateways, this.#rejected.value) : none))}`;
     }
 }
 
-/** @param {Api<"GatewayVersion">[]} gateways */
-function gatewayTable(gateways) {
+/**
+ * @param {Api<"GatewayVersion">[]} gateways
+ * @param {Set<string> | undefined} rejected
+ */
+function gatewayTable(gateways, rejected) {
     const items = gateways.map(({ spec, version, problem }) => {
         const { gateway, listeners, hosts } = /** @type {Api<"GatewaySpec">} */ (spec);
         const routes = hosts.flatMap((host) => host.routes);
@@ -76,7 +111,8 @@ function gatewayTable(gateways) {
                 label: "Gateway",
                 cell: ({ gateway, problem }) =>
                     html`<a href=${href("services", { gateway })}>${gateway}</a>
-                        ${problem ? stateBadge("error", "Invalid") : nothing}`,
+                        ${problem ? stateBadge("error", "Invalid") : nothing}
+                        ${rejected?.has(gateway) ? stateBadge("error", "Rejected by a proxy") : nothing}`,
             },
             { label: "Listeners", cell: ({ listeners }) => tags(listeners, "–", 4) },
             { label: "Hosts", cell: ({ hosts }) => tags(hosts, "–", 4) },

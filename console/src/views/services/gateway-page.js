@@ -1,19 +1,19 @@
 import { html } from "lit";
 import { call } from "../../core/api.js";
-import { count, number, shellQuote } from "../../core/format.js";
+import { count, shellQuote } from "../../core/format.js";
 import { Query } from "../../core/query.js";
 import { href } from "../../core/router.js";
 import { View } from "../../core/view.js";
-import { command, facts, loaded, notice, pageHeader } from "../../ui/parts.js";
+import { command, errorNotice, facts, loaded, notice, pageHeader } from "../../ui/parts.js";
 import { pager, table } from "../../ui/table.js";
 import { loadHistory } from "../config/entry.js";
 import { edgeSettings, hostName, hostPort, listenerName, period, ruleSettings, settingLines } from "./describe.js";
 import "./explain-form.js";
 import { card, emptyCard, inNamespace, pageTabs, selected, tags } from "./parts.js";
 import { editButton, entryActions, GATEWAY, refreshOnPublication } from "./policies.js";
-import { Registry } from "./registry.js";
+import { POLL_MS } from "./registry.js";
 import { rolloutStatus } from "./rollout.js";
-import { routeDiagram } from "./route-diagram.js";
+import { routeDiagram, sizeOf } from "./route-diagram.js";
 
 const TABS = { "": "Routes", settings: "Listeners and security", explain: "Explain" };
 const HOSTS_PER_PAGE = 10;
@@ -21,7 +21,7 @@ const HOSTS_PER_PAGE = 10;
 /** One gateway. */
 class GatewayPage extends View {
     #key = { group: GATEWAY, name: this.params.gateway ?? "" };
-    #registry = new Registry(this, () => ({ names: true }));
+
     #gateway = new Query(
         this,
         () => this.namespace,
@@ -33,6 +33,16 @@ class GatewayPage extends View {
             const { spec, problem, version = "0", revision = "0" } = gateways.at(0) ?? {};
             return { spec, problem, publication: { key: this.#key, version, revision, history } };
         },
+    );
+
+    #targets = new Query(
+        this,
+        () => {
+            const { spec, problem, publication } = this.#gateway.value ?? {};
+            return spec && !problem && !this.params.tab ? [this.namespace, publication?.version] : undefined;
+        },
+        ([namespace], signal) => call("gateway/explain", { namespace, gateway: this.#key.name }, { signal }),
+        { everyMs: POLL_MS, keep: true },
     );
 
     constructor() {
@@ -78,7 +88,9 @@ class GatewayPage extends View {
                 routeDiagram(host.routes, {
                     publication,
                     parent: [["hosts", index]],
-                    inspect: this.#inspect,
+                    inspect: (target, namespace) => ({
+                        available: sizeOf(this.#targets.value?.targets, target, namespace),
+                    }),
                     fallback,
                 }),
                 tags(
@@ -91,16 +103,8 @@ class GatewayPage extends View {
                 ),
             );
         });
-        return html`${rolloutStatus(publication)}${hosts}${controls}`;
+        return html`${rolloutStatus(publication)}${errorNotice(this.#targets.error)}${hosts}${controls}`;
     }
-
-    /** @param {Api<"TrafficTarget">} target */
-    #inspect = ({ service }) => {
-        if (!this.#registry.value || !this.can("read", "services", service)) return {};
-        const { instances = 0, critical = 0, draining = 0 } = this.#registry.value.services.get(service) ?? {};
-        if (critical === instances || draining === instances) return { available: 0 };
-        return { selector: `${number(instances - critical)} of ${count(instances, "instance")} healthy` };
-    };
 }
 
 /** @param {Api<"GatewaySpec">} spec */

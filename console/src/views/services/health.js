@@ -3,6 +3,7 @@ import { html, nothing } from "lit";
 import { number } from "../../core/format.js";
 import { icon } from "../../ui/icons.js";
 import { badge } from "../../ui/parts.js";
+import { placeName } from "./describe.js";
 
 /** @typedef {import("./registry.js").Registered} Registered */
 
@@ -29,10 +30,16 @@ export function instanceBadges({ status, instance, drained_by_node }) {
 }
 
 /**
- * The worst status among the instances of a service.
+ * Where the callers of a service are sent during a failover, and otherwise the worst status among its instances.
  * @param {Api<"ServiceSummary"> | undefined} summary
  */
 export function serviceBadge(summary) {
+    if (summary?.failover) {
+        const { target, evacuation, subsets_only } = summary.failover;
+        const state = evacuation ? "evacuated" : "failing over";
+        const text = `${subsets_only ? "partly " : ""}${state} to ${placeName(target)}`;
+        return stateBadge("warning", text.charAt(0).toUpperCase() + text.slice(1));
+    }
     if (!summary?.instances) return badge("neutral", "No instances");
     if (summary.draining === summary.instances) return stateBadge("warning", "All draining");
     return statusBadge(`HEALTH_STATUS_${summary.critical ? "CRITICAL" : summary.warning ? "WARNING" : "PASSING"}`);
@@ -48,12 +55,4 @@ export function healthBar(summary) {
         >
         <span class="muted">${counts}${summary.draining ? ` (${number(summary.draining)} draining)` : ""}</span>
     </div>`;
-}
-
-/**
- * Whether an instance is healthy and not draining.
- * @param {Registered} state
- */
-export function isAvailable({ status, instance }) {
-    return status !== "HEALTH_STATUS_CRITICAL" && !instance.draining;
 }

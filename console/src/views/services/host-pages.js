@@ -21,8 +21,7 @@ class HostPages extends View {
     #registry = new Registry(this, () => ({ all_instances: true, nodes: true }));
 
     render() {
-        const all = this.#registry.value?.instances ?? [];
-        const hosts = byHost(all);
+        const hosts = byHost(this.#registry.value?.instances ?? []);
         const name = this.params.host;
         if (!name)
             return html`${pageHeader({ title: "Hosts", description: "The nodes on which instances run." })}
@@ -39,7 +38,7 @@ class HostPages extends View {
         ${loaded(this.#registry, () => [
             hostDrainNotice(host?.record),
             host?.instances.length
-                ? instanceTable(host.instances, all, "service")
+                ? instanceTable(host.instances)
                 : emptyCard({ icon: "server", title: "No instances run on this host" }),
             host?.record?.checks.length ? checks(host.record) : nothing,
         ])}`;

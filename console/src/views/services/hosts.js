@@ -2,7 +2,7 @@
 import { html, nothing } from "lit";
 import { printable } from "../../core/format.js";
 import { href } from "../../core/router.js";
-import { addressOf } from "./describe.js";
+import { addressOf, pairs } from "./describe.js";
 import { compareNames, NODES } from "./registry.js";
 
 /** @typedef {import("./registry.js").Registered} Registered */
@@ -28,6 +28,15 @@ export function hostLink(instance) {
 export function whereabouts({ instance, node }) {
     const addresses = instance.ports.map((port) => addressOf({ ...instance, ports: [port] }));
     return [instance.node, instance.host, instance.address, ...addresses, node?.instance?.address ?? ""].join(" ");
+}
+
+/**
+ * The text by which a search finds an instance.
+ * @param {Registered} state
+ */
+export function searchText(state) {
+    const { id, service, version, zone, region, tags, metadata } = state.instance;
+    return [id, service, whereabouts(state), version, zone, region, ...tags, ...pairs(metadata)].join(" ");
 }
 
 /** @param {Registered[]} states instances and records of hosts */

@@ -14,6 +14,10 @@ const PAGES = {
         load: () => import("./service-page.js"),
         content: html`<store-service-page class="stack"></store-service-page>`,
     },
+    copy: {
+        load: () => import("./copy-page.js"),
+        content: html`<store-copy-page class="stack"></store-copy-page>`,
+    },
     hosts: {
         load: () => import("./host-pages.js"),
         content: html`<store-hosts class="stack"></store-hosts>`,
@@ -37,7 +41,8 @@ const PAGES = {
 };
 
 /**
- * The Services view. Its parameters are `service` (with `node` and `id` for an instance), `host`, `gateway` or `proxy`, and `tab`.
+ * The Services view. Its parameters are `service` (with `node` and `id` for an instance, or `region` for a copy),
+ * `host`, `gateway` or `proxy`, and `tab`.
  * Without them it lists the services.
  */
 export default class ServicesView extends View {
@@ -50,8 +55,8 @@ export default class ServicesView extends View {
     );
 
     get #page() {
-        const { service, gateway, proxy, host, tab } = this.params;
-        if (service) return "service";
+        const { service, region, gateway, proxy, host, tab } = this.params;
+        if (service) return region ? "copy" : "service";
         if (host || tab === "hosts") return "hosts";
         if (gateway) return "gateway";
         if (proxy) return "proxy";
@@ -59,9 +64,9 @@ export default class ServicesView extends View {
     }
 
     render() {
-        const { service, gateway, proxy } = this.params;
+        const { service, region = "", gateway, proxy } = this.params;
         if (!this.#page) return html`<store-service-list class="stack"></store-service-list>`;
-        return loaded(this.#content, (content) => keyed(service ?? gateway ?? proxy, content));
+        return loaded(this.#content, (content) => keyed(`${service ?? gateway ?? proxy} ${region}`, content));
     }
 
     /** After a move to another page, the keyboard and a screen reader continue at its top. */

@@ -3,6 +3,8 @@ import { duration, number, printable } from "../../core/format.js";
 import { href, route } from "../../core/router.js";
 import { can } from "../../core/session.js";
 import { facts, loaded, pageHeader, time } from "../../ui/parts.js";
+import { shareCell } from "./calls.js";
+import { configuration } from "./clients.js";
 import { pairs, weightOf } from "./describe.js";
 import { hostDrainNotice, instanceActions } from "./dialogs.js";
 import { instanceBadges, statusBadge } from "./health.js";
@@ -16,11 +18,13 @@ import { instanceKey } from "./registry.js";
  * The instance that the URL names, with its checks and their output.
  * @param {string} service
  * @param {import("./registry.js").Registry} registry
+ * @param {import("./calls.js").Report | undefined} report
  */
-export function instancePage(service, registry) {
+export function instancePage(service, registry, report) {
     const { namespace, params } = route.value;
-    const instances = registry.value?.instances ?? [];
-    const state = instances.find(({ instance }) => instanceKey(instance) === instanceKey(params));
+    const described = report?.instances.find(({ node, id }) => node === params.node && id === params.id);
+    const uses = report?.configuration.filter(({ instances }) => instances.includes(`${params.node}/${params.id}`));
+    const state = registry.value?.instances.find(({ instance }) => instanceKey(instance) === instanceKey(params));
     const back = href("services", { service });
     const action = html`<a class="button" href=${back}>Show all instances</a>`;
     return html`${pageHeader({
@@ -30,9 +34,9 @@ export function instancePage(service, registry) {
             { label: service, href: back },
         ],
         badges: state && instanceBadges(state),
-        actions: state && can("write", "services", namespace, service) ? instanceActions(state, instances) : nothing,
+        actions: state && can("write", "services", namespace, service) ? instanceActions(state) : nothing,
     })}
-    ${loaded(registry, () => (state ? [hostDrainNotice(state.node), checks(state), registration(state)] : emptyCard({ icon: "server", title: "This instance is not registered", action })))}`;
+    ${loaded(registry, () => (state ? [hostDrainNotice(state.node), checks(state), configuration(uses ?? [], false), registration(state, described)] : emptyCard({ icon: "server", title: "This instance is not registered", action })))}`;
 }
 
 /** @param {Registered} state */
@@ -82,8 +86,11 @@ function checkKind(instance, name) {
     return `${probe}${tls ? " over TLS" : ""}, every ${duration(Number(interval_ms) || 10_000)}`;
 }
 
-/** @param {Registered} state */
-function registration(state) {
+/**
+ * @param {Registered} state
+ * @param {Api<"DescribedInstance"> | undefined} described
+ */
+function registration(state, described) {
     const { instance, registered_at_ms, modified_by, from_interface, override, drained_by_node } = state;
     const drainedBy = override?.draining ? "An operator" : drained_by_node ? "Its node" : "The application";
     const details = facts([
@@ -97,6 +104,7 @@ function registration(state) {
         ["Region", instance.region || undefined],
         ["Version", printable(instance.version) || undefined],
         ["Weight", `${number(weightOf(instance))}${override?.weight ? ", set by an operator" : ""}`],
+        ["Share of the calls", described && shareCell(described)],
         ["Drained by", instance.draining ? html`${drainedBy} ${drainReason(state)}` : undefined],
         ["Lifetime", Number(instance.ttl_ms) ? "Ephemeral" : "Persistent"],
         ["Registered", time(registered_at_ms)],

@@ -2,39 +2,61 @@ import { html, nothing } from "lit";
 import { number, printable, shellQuote } from "../../core/format.js";
 import { href, route } from "../../core/router.js";
 import { can } from "../../core/session.js";
-import { addressOf, pairs, weightOf } from "./describe.js";
+import { loaded, notice } from "../../ui/parts.js";
+import { alternatives, callsCard, remoteInstances, shareCell } from "./calls.js";
+import { callers, configuration } from "./clients.js";
+import { addressOf, statement, weightOf } from "./describe.js";
 import { instanceActions } from "./dialogs.js";
 import { instanceBadges } from "./health.js";
-import { drainReason, hostLink, whereabouts } from "./hosts.js";
+import { drainReason, hostLink, searchText } from "./hosts.js";
 import { emptyCard, filteredTable, inNamespace, tags } from "./parts.js";
 import { instanceKey } from "./registry.js";
 
 /** @typedef {import("./registry.js").Registered} Registered */
 
 /**
- * The table of a service's instances.
+ * A service's instances with their shares, its failover targets, its configuration versions and its callers.
  * @param {string} service
- * @param {Registered[]} instances
- * @param {boolean} known whether the service exists
+ * @param {import("./registry.js").Registry} registry
+ * @param {ReturnType<typeof import("./registry.js").reportQuery>} query
  */
-export function instancesTab(service, instances, known) {
-    const writable = can("write", "services", route.value.namespace, service);
-    if (!instances.length)
-        return emptyCard({
-            icon: "server",
-            title: known ? "No instances" : "This service is not registered",
-            text: "An instance appears here as soon as it is registered.",
-            command: writable ? inNamespace(`store service register ${shellQuote(service)} 127.0.0.1:8080`) : undefined,
-        });
-    return instanceTable(instances, instances, "node");
+export function instancesTab(service, registry, query) {
+    const report = query.value;
+    const described = new Map(report?.instances.map((one) => [instanceKey({ service, ...one }), one]));
+    return html`${report?.summary ? callsCard(report) : nothing} ${report && remoteInstances(report)}
+    ${loaded(registry, ({ services, instances }) => (instances.length ? instanceTable(instances, described) : noInstances(service, services.has(service), report)))}
+    ${loaded(query, (value) => [
+        alternatives(service, value),
+        configuration(value.configuration, true),
+        callers(value),
+        value.omissions.map((text) => notice("info", statement(text))),
+    ])}`;
 }
 
 /**
- * @param {Registered[]} instances the rows
- * @param {Registered[]} all includes the other instances of their services
- * @param {"node" | "service"} varying the field in which the rows differ
+ * @param {string} service
+ * @param {boolean} known whether the service exists in this region
+ * @param {import("./calls.js").Report | undefined} report
  */
-export function instanceTable(instances, all, varying) {
+function noInstances(service, known, report) {
+    const writable = can("write", "services", route.value.namespace, service);
+    const elsewhere = Boolean(report?.alternatives.length);
+    return emptyCard({
+        icon: "server",
+        title: elsewhere ? "No local instances" : known ? "No instances" : "This service is not registered",
+        text: "An instance appears here as soon as it is registered.",
+        command:
+            writable && !elsewhere
+                ? inNamespace(`store service register ${shellQuote(service)} 127.0.0.1:8080`)
+                : undefined,
+    });
+}
+
+/**
+ * @param {Registered[]} instances those of one service, or of one host
+ * @param {Map<string, Api<"DescribedInstance">>} [described] for one service: the node's description, by `instanceKey`
+ */
+export function instanceTable(instances, described) {
     /** @param {Registered} state */
     const writable = ({ instance }) => can("write", "services", route.value.namespace, instance.service);
     return filteredTable({
@@ -51,11 +73,11 @@ export function instanceTable(instances, all, varying) {
         columns: [
             { label: "Instance", cell: nameCell },
             { label: "Health", class: "instance-health unlabelled", cell: healthCell },
-            varying === "service" && {
+            !described && {
                 label: "Service",
                 cell: ({ instance: { service } }) => html`<a href=${href("services", { service })}>${service}</a>`,
             },
-            varying === "node" && {
+            described !== undefined && {
                 label: "Node and zone",
                 cell: ({ instance }) => html`${hostLink(instance)}<br /><small>${instance.zone}</small>`,
             },
@@ -71,23 +93,19 @@ export function instanceTable(instances, all, varying) {
                 cell: ({ instance, override }) =>
                     html`${number(weightOf(instance))}${override?.weight ? html`<br /><small>by an operator</small>` : nothing}`,
             },
+            described !== undefined && {
+                label: "Share",
+                class: "number instance-share",
+                cell: ({ instance }) => shareCell(described.get(instanceKey(instance))),
+            },
             instances.some(writable) && {
                 label: "Actions",
                 hideLabel: true,
                 class: "actions",
-                cell: (state) => (writable(state) ? instanceActions(state, all, true) : nothing),
+                cell: (state) => (writable(state) ? instanceActions(state, true) : nothing),
             },
         ],
     });
-}
-
-/** @param {Registered} state */
-function searchText(state) {
-    const { instance } = state;
-    const { id, version, zone, region, metadata } = instance;
-    return [id, instance.service, whereabouts(state), version, zone, region, ...instance.tags, ...pairs(metadata)].join(
-        " ",
-    );
 }
 
 /** @param {Registered} state */

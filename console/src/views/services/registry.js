@@ -1,9 +1,14 @@
+import { call } from "../../core/api.js";
+import { Query } from "../../core/query.js";
 import { Subscription } from "../../core/subscription.js";
 
 /** @typedef {Api<"InstanceState"> & {instance: Api<"Instance">}} Registered */
 
 /** Changes are collected for this long, so that a burst of them causes few renders. */
 const BATCH_MS = 40;
+
+/** Callers and acknowledgements are not in the log, so they cannot be watched. */
+export const POLL_MS = 3000;
 
 export const compareNames = new Intl.Collator("en", { numeric: true }).compare;
 
@@ -15,6 +20,21 @@ export function instanceKey({ service, node = "", id }) {
     return `${id}\n${node}\n${service}`;
 }
 
+/**
+ * Polls the node's description of a service.
+ * @param {import("../../core/view.js").View} host
+ * @param {string} service
+ */
+export function reportQuery(host, service) {
+    return new Query(
+        host,
+        () => ({ namespace: host.namespace, service }),
+        async (request, signal) =>
+            /** @type {import("./calls.js").Report} */ (await call("traffic/describe-service", request, { signal })),
+        { everyMs: POLL_MS },
+    );
+}
+
 /** A live copy of the services and instances in a scope, as far as the user may read them. */
 export class Registry {
     /**
@@ -24,6 +44,7 @@ export class Registry {
     value;
 
     #host;
+    #onChange;
     #subscription;
     /** @type {Map<string, Api<"ServiceSummary">>} */
     #services = new Map();
@@ -35,9 +56,11 @@ export class Registry {
     /**
      * @param {import("../../core/view.js").View} host
      * @param {() => ApiRequest<"discovery/watch-services">} scope evaluated before each render
+     * @param {() => void} [onChange]
      */
-    constructor(host, scope) {
+    constructor(host, scope, onChange) {
         this.#host = host;
+        this.#onChange = onChange;
         this.#subscription = new Subscription(
             host,
             "discovery/watch-services",
@@ -77,5 +100,6 @@ export class Registry {
         this.#instances = new Map([...this.#instances].sort(([a], [b]) => compareNames(a, b)));
         this.value = { services: new Map(this.#services), instances: [...this.#instances.values()] };
         this.#host.requestUpdate();
+        this.#onChange?.();
     }
 }

@@ -19,7 +19,7 @@ import { rebalance } from "./shares.js";
  * @typedef {object} Context
  * @property {import("./rollout.js").Publication} publication
  * @property {import("./weights.js").Position} parent the position of the routes' owner in the entry
- * @property {(target: Api<"TrafficTarget">) => {selector?: string, available?: number}} inspect what is known about the
+ * @property {(target: Api<"TrafficTarget">, namespace: string) => {selector?: string, available?: number}} inspect what is known about the
  *     instances of a target
  * @property {import("./flow.js").Branch} fallback the destination of requests that match no route
  */
@@ -98,7 +98,9 @@ class RouteElement extends View {
         const { targets } = route;
         const canary = targetName(targets[0]).includes("canary") ? 0 : 1;
         const sliders = targets.length === 2 ? [canary] : [...targets.keys()];
-        const failing = targets.filter((target, i) => weights[i] && context.inspect(target).available === 0);
+        const failing = targets.filter(
+            (target, i) => this.draft && weights[i] && context.inspect(target, namespaceOf(route)).available === 0,
+        );
         return html`<form class="route-split" @submit=${this.#review}>
                 <div class="stack tight">${sliders.map((index) => this.#slider(weights, index))}</div>
                 <div class="row">
@@ -118,7 +120,7 @@ class RouteElement extends View {
                     </button>
                 </div>
             </form>
-            ${failing.map((target) => notice("warning", `${targetName(target)} has no available instance, so its share of the requests is likely to fail.`))}
+            ${failing.map((target) => notice("warning", `${targetName(target)} has no available instance, so its share of the requests would fail.`))}
             ${errorNotice(this.draft && this.failure)}`;
     }
 
@@ -193,6 +195,23 @@ class RouteElement extends View {
     }
 }
 
+/** @param {Route} route */
+function namespaceOf(route) {
+    return "namespace" in route ? route.namespace : "";
+}
+
+/**
+ * The number of instances that the node has counted for a target; undefined if the user may not read them.
+ * @param {Api<"TargetSize">[] | undefined} sizes
+ * @param {Api<"TrafficTarget">} target
+ */
+export function sizeOf(sizes, { service, subset, port }, namespace = "") {
+    return sizes?.find(
+        (size) =>
+            size.namespace === namespace && size.service === service && size.subset === subset && size.port === port,
+    )?.instances;
+}
+
 /** @param {Row} row */
 function routeName({ route, index }) {
     return route.name || `routes[${index}]`;
@@ -243,7 +262,7 @@ function branches({ route, context, palette }, weights) {
     }
     if (!route.targets.length) return [targetBranch(OWN_INSTANCES, context.inspect)];
     return route.targets.map((target, i) => ({
-        ...targetBranch(target, context.inspect, "namespace" in route ? route.namespace : ""),
+        ...targetBranch(target, context.inspect, namespaceOf(route)),
         share: weights[i],
         colour: palette.indexOf(targetName(target)),
     }));
@@ -255,12 +274,10 @@ function branches({ route, context, palette }, weights) {
  * @param {string} [namespace] empty for the current one
  */
 function targetBranch(target, inspect, namespace = "") {
-    const { selector, available } =
-        namespace && namespace !== location.value.namespace
-            ? { selector: `namespace ${namespace}`, available: undefined }
-            : inspect(target);
+    const { selector, available } = inspect(target, namespace);
     const link = href("services", { ns: namespace || location.value.namespace, service: target.service });
     const details = present(
+        namespace && namespace !== location.value.namespace && `namespace ${namespace}`,
         selector,
         target.port && `port ${target.port}`,
         target.tls && "TLS",

@@ -4,17 +4,38 @@ import { count } from "../../core/format.js";
 import { Query } from "../../core/query.js";
 import { href } from "../../core/router.js";
 import { View } from "../../core/view.js";
-import { errorNotice, loaded, pageHeader } from "../../ui/parts.js";
+import { badge, errorNotice, loaded, pageHeader } from "../../ui/parts.js";
+import { placeName, present } from "./describe.js";
 import { healthBar, serviceBadge } from "./health.js";
-import { whereabouts } from "./hosts.js";
+import { searchText } from "./hosts.js";
 import { emptyCard, filteredTable, inNamespace, sectionTabs, tags } from "./parts.js";
 import { mayAccess, refreshOnPublication, TRAFFIC } from "./policies.js";
-import { compareNames, Registry } from "./registry.js";
+import { compareNames, POLL_MS, Registry } from "./registry.js";
 
-/** The services of the namespace, including those that have only a traffic policy so far. */
+/**
+ * The copies from other regions, by service.
+ * @param {string} namespace
+ * @param {AbortSignal} signal
+ */
+async function loadCopies(namespace, signal) {
+    /** @type {Map<string, Api<"ServiceSummary">[]>} */
+    const copies = new Map();
+    for (let after = "", more = true; more;) {
+        const request = { namespace, after, copies: true, readable_only: true };
+        const page = await call("discovery/list-services", request, { signal });
+        for (const copy of page.services.filter(({ from_region }) => from_region))
+            copies.set(copy.service, [...(copies.get(copy.service) ?? []), copy]);
+        more = page.more;
+        after = page.services.at(-1)?.service ?? "";
+    }
+    return copies;
+}
+
+/** The services of the namespace, including those that have only a traffic policy or a copy from another region. */
 class ServiceList extends View {
-    /** Only a search needs the instances, for their addresses. */
+    /** Only a search needs the instances. */
     #registry = new Registry(this, () => (this.params.q ? { all_instances: true } : { names: true }));
+    #copies = new Query(this, () => this.namespace, loadCopies, { everyMs: POLL_MS });
     #policies = new Query(
         this,
         () => (this.#showsPolicies ? { namespace: this.namespace } : undefined),
@@ -41,30 +62,34 @@ class ServiceList extends View {
             : "Registered instances and their health.";
         return html`${pageHeader({ title: "Services", description })} ${sectionTabs("")}
         ${this.#policies.value ? nothing : errorNotice(this.#policies.error)}
+        ${this.#copies.value || this.#registry.error ? nothing : errorNotice(this.#copies.error)}
         ${loaded(this.#registry, (value) => this.#table(value.services))}`;
     }
 
     /** @param {Map<string, Api<"ServiceSummary">>} services */
     #table(services) {
         const policies = this.#policies.value;
-        const names = [...new Set([...services.keys(), ...(policies?.keys() ?? [])])]
+        const copies = this.#copies.value;
+        const names = [...new Set([...services.keys(), ...(copies?.keys() ?? []), ...(policies?.keys() ?? [])])]
             .filter((name) => services.has(name) || this.can("read", "services", name))
             .sort(compareNames);
         if (!names.length) return this.#empty();
         /** @type {Map<string, string>} */
-        const places = new Map();
+        const texts = new Map();
         for (const state of this.#registry.value?.instances ?? [])
-            places.set(state.instance.service, `${places.get(state.instance.service) ?? ""} ${whereabouts(state)}`);
+            texts.set(state.instance.service, `${texts.get(state.instance.service) ?? ""} ${searchText(state)}`);
+        const regional = Boolean(copies?.size) || [...services.values()].some((summary) => roles(summary).length);
         return filteredTable({
             label: "Services",
             items: names.map((name) => ({ name, summary: services.get(name) })),
             key: ({ name }) => name,
-            text: ({ name }) => name + (places.get(name) ?? ""),
+            text: ({ name }) => name + (texts.get(name) ?? ""),
             filters: {
                 passing: [
                     "Passing",
                     ({ summary }) => Boolean(summary?.passing && summary.passing === summary.instances),
                 ],
+                unhealthy: ["Unhealthy", ({ summary }) => Boolean(summary?.warning || summary?.critical)],
                 warning: ["Warning", ({ summary }) => Boolean(summary?.warning)],
                 critical: ["Critical", ({ summary }) => Boolean(summary?.critical)],
                 draining: ["Draining", ({ summary }) => Boolean(summary?.draining)],
@@ -72,13 +97,24 @@ class ServiceList extends View {
             columns: [
                 {
                     label: "Service",
-                    cell: ({ name }) => html`<a href=${href("services", { service: name })}>${name}</a>`,
+                    cell: ({ name }) =>
+                        html`<a href=${href("services", { service: name, q: this.params.q })}>${name}</a>`,
                 },
-                { label: "Health", class: "service-state", cell: ({ summary }) => serviceBadge(summary) },
+                {
+                    label: "Health",
+                    class: "service-state",
+                    cell: ({ name, summary }) =>
+                        !summary && copies?.has(name) ? badge("neutral", "Copy only") : serviceBadge(summary),
+                },
                 {
                     label: "Instances",
                     class: "wide unlabelled",
                     cell: ({ summary }) => (summary?.instances ? healthBar(summary) : nothing),
+                },
+                regional && {
+                    label: "Failover and copies",
+                    class: "unlabelled",
+                    cell: ({ name, summary }) => html`${tags(roles(summary), "")}${copies?.get(name)?.map(copyLink)}`,
                 },
                 this.#showsPolicies && {
                     label: "Traffic policy",
@@ -99,6 +135,26 @@ class ServiceList extends View {
                 : undefined,
         });
     }
+}
+
+/**
+ * What a service's policy says about failover, whether or not it is in use.
+ * @param {Api<"ServiceSummary"> | undefined} summary
+ */
+function roles(summary) {
+    const { failover = [], standby_for = [] } = summary?.policy ?? {};
+    return present(
+        failover.length && `failover: ${failover.map(placeName).join(", ")}`,
+        standby_for.length && `standby of ${standby_for.join(", ")}`,
+    );
+}
+
+/** @param {Api<"ServiceSummary">} copy */
+function copyLink({ service, from_region: region, instances }) {
+    return html`<div class="nowrap">
+        <a href=${href("services", { service, region })}>Copy from ${region}</a>
+        <small>${count(instances, "instance")}</small>
+    </div>`;
 }
 
 /** @param {Api<"TrafficPolicy"> | undefined} policy */

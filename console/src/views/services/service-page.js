@@ -4,29 +4,32 @@ import { Query } from "../../core/query.js";
 import { href } from "../../core/router.js";
 import { View } from "../../core/view.js";
 import { icon } from "../../ui/icons.js";
-import { loaded, notice, pageHeader } from "../../ui/parts.js";
+import { badge, loaded, notice, pageHeader } from "../../ui/parts.js";
 import { loadHistory } from "../config/entry.js";
 import { authorizationTab } from "./authorization-tab.js";
+import { callNotices } from "./calls.js";
 import { deleteService } from "./dialogs.js";
 import "./explain-form.js";
-import { serviceBadge } from "./health.js";
+import { serviceBadge, stateBadge } from "./health.js";
 import { instancePage } from "./instance-page.js";
 import { instancesTab } from "./instances-tab.js";
 import { pageTabs, selected } from "./parts.js";
 import { entryActions, mayAccess, refreshOnPublication, TRAFFIC } from "./policies.js";
-import { Registry } from "./registry.js";
+import { Registry, reportQuery } from "./registry.js";
 import { trafficTab } from "./traffic-tab.js";
 
 const TABS = { "": "Instances", traffic: "Traffic", authorization: "Authorization", explain: "Explain" };
-
-const PROTECTED =
-    "Too few instances are healthy, so the service is protected: critical instances also get requests until enough have recovered.";
 
 /** One service, or one of its instances. */
 class ServicePage extends View {
     #service = this.params.service ?? "";
     #key = { group: TRAFFIC, name: this.#service };
-    #registry = new Registry(this, () => ({ service: this.#service }));
+    #report = reportQuery(this, this.#service);
+    #registry = new Registry(
+        this,
+        () => ({ service: this.#service }),
+        () => this.#report.refresh(),
+    );
     #policy = new Query(
         this,
         () => (mayAccess("read", this.#key) ? this.namespace : undefined),
@@ -42,25 +45,25 @@ class ServicePage extends View {
 
     constructor() {
         super();
-        refreshOnPublication(this, this.#policy);
+        refreshOnPublication(this, { refresh: () => [this.#policy, this.#report].forEach((query) => query.refresh()) });
     }
 
     render() {
         const service = this.#service;
-        if (this.params.id) return instancePage(service, this.#registry);
+        if (this.params.id) return instancePage(service, this.#registry, this.#report.value);
+        const report = this.#report.value;
         const summary = this.#registry.value?.services.get(service);
         const tab = selected("tab", TABS);
         return html`${pageHeader({
             title: service,
             trail: [{ label: "Services", href: href("services") }],
-            badges: this.#registry.value && serviceBadge(summary),
+            badges: report ? badges(report) : summary && serviceBadge(summary),
             actions: tab
                 ? this.#policy.value?.policy && entryActions(this.#key, "policy")
                 : this.#deleteButton(summary),
         })}
         ${mayAccess("read", this.#key) || tab ? pageTabs("Service", TABS, { service }) : nothing}
-        ${summary?.protected ? notice("warning", PROTECTED) : nothing} ${failoverNotice(summary)}
-        ${this.#tab(tab, summary)}`;
+        ${report?.summary ? callNotices(report.calls) : nothing} ${this.#tab(tab)}`;
     }
 
     /** @param {Api<"ServiceSummary"> | undefined} summary */
@@ -71,34 +74,28 @@ class ServicePage extends View {
         </button>`;
     }
 
-    /**
-     * @param {string} tab
-     * @param {Api<"ServiceSummary"> | undefined} summary
-     */
-    #tab(tab, summary) {
-        if (!tab)
-            return loaded(this.#registry, ({ instances }) => instancesTab(this.#service, instances, Boolean(summary)));
+    /** @param {string} tab */
+    #tab(tab) {
+        if (!tab) return instancesTab(this.#service, this.#registry, this.#report);
         if (!mayAccess("read", this.#key))
             return notice("info", "Your role may not read the traffic policy of this service.");
         if (tab === "explain") return html`<store-explain></store-explain>`;
         return loaded(this.#policy, ({ policy, publication }) =>
             tab === "traffic"
-                ? trafficTab(policy, publication, this.#registry.value?.instances, summary?.policy)
+                ? trafficTab(policy, publication, this.#report.value)
                 : authorizationTab(policy, publication),
         );
     }
 }
 
-/** @param {Api<"ServiceSummary"> | undefined} summary */
-function failoverNotice(summary) {
-    const { failover = [], standby_for = [] } = summary?.policy ?? {};
-    const current = summary?.failover?.target;
-    const sentences = [
-        current ? `Callers now get the instances of ${current}.` : "",
-        failover.length ? `This service fails over to ${failover.join(", ")}.` : "",
-        standby_for.length ? `This service is the standby of ${standby_for.join(", ")}.` : "",
-    ].filter(Boolean);
-    return sentences.length ? notice(current ? "warning" : "info", sentences.join(" ")) : nothing;
+/** @param {import("./calls.js").Report} report */
+function badges({ summary, calls, alternatives }) {
+    if (!summary) return alternatives.length ? badge("neutral", "Copy only") : serviceBadge(undefined);
+    const failing = calls.failing_percent
+        ? stateBadge("error", calls.failing_percent < 100 ? "Some calls fail" : "Calls fail")
+        : nothing;
+    // The summary has the failover that the leader has stored, which follows the real one.
+    return [serviceBadge({ ...summary, failover: calls.failover }), failing];
 }
 
 customElements.define("store-service-page", ServicePage);
