@@ -67,4 +67,9 @@ public record ApplyRules(int level) {
     public boolean hasImports() {
         return level >= 12;
     }
+
+    /** Whether a revocation can name the keys that it expects on its lease. */
+    public boolean checksRevocations() {
+        return level >= 15;
+    }
 }

@@ -14,6 +14,7 @@ import dev.store.raft.v1.ExpireLeases;
 import dev.store.raft.v1.LeaseDeadline;
 import dev.store.raft.v1.LogBatch;
 import dev.store.raft.v1.RenewLeases;
+import dev.store.raft.v1.RevokeLease;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,36 @@ class LeaseFencesTest {
             test.apply(Commands.put("k".repeat(4_000) + i, "", 7));
         }
         assertThat(test.apply(Commands.revoke(7)).getRevokeLease().getDeleted()).isBetween(500L, 530L);
+    }
+
+    @Test
+    void aRevocationFailsUnlessTheLeaseHoldsExactlyTheKeysOfItsDigest() {
+        test.level = FeatureLevel.NEWEST;
+        test.apply(Commands.grant(7, 5_000));
+        test.apply(Commands.put("a", "", 7));
+        Command revoke = Command.newBuilder()
+                .setRevokeLease(RevokeLease.newBuilder()
+                        .setLeaseId(7)
+                        .setExpectedDigest(LeaseDigest.of(test.keyspace.leaseKeys(7))))
+                .build();
+        test.apply(Commands.put("b", "", 7));
+        assertThat(test.apply(revoke).hasRevokeLease()).isFalse();
+        assertThat(test.keyspace.leaseKeys(7)).hasSize(2);
+
+        test.apply(Commands.put("b", ""));
+        test.apply(Commands.put("a", "another value", 7));
+        assertThat(test.apply(revoke).getRevokeLease().getDeleted()).isEqualTo(1);
+    }
+
+    @Test
+    void aLevelThatOlderMembersApplyIgnoresTheDigest() {
+        test.level = FeatureLevel.MINIMUM;
+        test.apply(Commands.grant(7, 5_000));
+        test.apply(Commands.put("a", "", 7));
+        Command revoke = Command.newBuilder()
+                .setRevokeLease(RevokeLease.newBuilder().setLeaseId(7).setExpectedDigest(LeaseDigest.of(List.of())))
+                .build();
+        assertThat(test.apply(revoke).getRevokeLease().getDeleted()).isEqualTo(1);
     }
 
     @Test

@@ -403,6 +403,13 @@ final class BatchApplier {
         return attachments.keys(lease.id());
     }
 
+    /** Like {@link #attachedKeys}, without the keys that an earlier command of this entry has detached. */
+    List<ByteString> stillAttachedKeys(LeaseState lease) {
+        return attachedKeys(lease).stream()
+                .filter(key -> records.get(key) instanceof KeyRecord stored && stored.leaseId() == lease.id())
+                .toList();
+    }
+
     private void write(KeyEvent event, int ordinal) {
         KeyRecord current = event.current();
         KeyRecord previous = event.previous();

@@ -5,6 +5,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.ImportedLease;
 import dev.store.raft.access.Owner;
+import dev.store.raft.keyspace.LeaseDigest;
 import dev.store.raft.keyspace.Scope;
 import dev.store.raft.keyspace.imports.ImportRequests;
 import dev.store.raft.keyspace.request.Requests;
@@ -20,6 +21,7 @@ import dev.store.raft.v1.GrantLeaseResult;
 import dev.store.raft.v1.LeaseDeadline;
 import dev.store.raft.v1.LeasesResult;
 import dev.store.raft.v1.RenewLeases;
+import dev.store.raft.v1.RevokeLease;
 import dev.store.raft.v1.RevokeLeaseResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -53,8 +55,10 @@ final class LeaseCommands {
     void apply(Command command, String namespace, CommandResult.Builder result) {
         switch (command.getKindCase()) {
             case GRANT_LEASE -> result.setGrantLease(grant(command.getGrantLease(), namespace, batch.owner(command)));
-            case REVOKE_LEASE ->
+            case REVOKE_LEASE -> {
+                requireExpectedKeys(command.getRevokeLease(), namespace);
                 result.setRevokeLease(revoke(command.getRevokeLease().getLeaseId(), namespace, command.getPrincipal()));
+            }
             case RENEW_LEASES -> result.setLeases(renew(command.getRenewLeases(), namespace));
             case CHECKPOINT_LEASES -> result.setLeases(checkpoint(command.getCheckpointLeases()));
             case EXPIRE_LEASES -> result.setLeases(expire(command.getExpireLeases(), command.getPrincipal()));
@@ -177,6 +181,18 @@ final class LeaseCommands {
             keys += lease == null ? 0 : lease.attachedKeys();
         }
         return keys;
+    }
+
+    private void requireExpectedKeys(RevokeLease revoke, String namespace) {
+        if (revoke.getExpectedDigest().isEmpty() || !batch.rules().checksRevocations()) {
+            return;
+        }
+        LeaseState lease = leases.require(revoke.getLeaseId(), namespace);
+        if (!LeaseDigest.of(batch.stillAttachedKeys(lease)).equals(revoke.getExpectedDigest())) {
+            throw new StoreException(
+                    ErrorCode.VERSION_CONFLICT,
+                    "lease " + lease.id() + " holds other items than in the preview; nothing was revoked");
+        }
     }
 
     /** Revokes a lease, and fails if it does not exist. */

@@ -153,6 +153,7 @@ class LeastPermissionTest {
         member.grpc("keys", "v1.Watch/Watch", "create {keys {prefix: 'app/'} start_revision: 1 previous: true}", "two");
         member.grpc("keys", "v1.Lease/KeepAlive", "lease_ids: 11", "ttl_ms");
         member.grpc("keys", "v1.Lease/TimeToLive", "lease_id: 11 keys: true", "app/a");
+        member.grpc("keys", "v1.Lease/PreviewRevoke", "lease_id: 11", "app/a");
         member.grpc("keys", "v1.Lease/List", "", "lease_id: 11");
         member.grpc("keys", "v1.KV/Delete", "delete {keys {key: 'app/a'} return_previous: true}", "two");
     }

@@ -97,6 +97,27 @@ public final class VisibleLeases {
         }
     }
 
+    /**
+     * The scoped keys that a revocation would delete.
+     *
+     * @param visible those that the caller may see
+     */
+    public record Revocation(List<ByteString> keys, List<ByteString> visible) {}
+
+    /** What a revocation would now delete. Fails as the state machine would. It may read from disk. */
+    public Revocation revocation(long leaseId) {
+        LeaseState lease = replica.lease(leaseId)
+                .filter(found -> found.namespace().equals(namespace))
+                .orElseThrow(() -> new StoreException(
+                        ErrorCode.LEASE_NOT_FOUND,
+                        "lease_id: " + leaseId + " (expected: a lease of namespace " + namespace + ")"));
+        List<ByteString> keys = replica.leaseKeys(leaseId);
+        access.requireRevocation(lease, keys);
+        return new Revocation(
+                keys,
+                keys.stream().filter(key -> all || access.maySee(lease, key)).toList());
+    }
+
     private Stream<ByteString> on(LeaseState lease) {
         return replica.leaseKeys(lease.id()).stream().filter(key -> all || access.maySee(lease, key));
     }

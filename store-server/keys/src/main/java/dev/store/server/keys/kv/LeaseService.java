@@ -13,6 +13,8 @@ import dev.store.api.v1.LeaseKeepAliveResponse;
 import dev.store.api.v1.LeaseKeepAliveResult;
 import dev.store.api.v1.LeaseListRequest;
 import dev.store.api.v1.LeaseListResponse;
+import dev.store.api.v1.LeasePreviewRevokeRequest;
+import dev.store.api.v1.LeasePreviewRevokeResponse;
 import dev.store.api.v1.LeaseRevokeRequest;
 import dev.store.api.v1.LeaseRevokeResponse;
 import dev.store.api.v1.LeaseTimeToLiveRequest;
@@ -21,6 +23,7 @@ import dev.store.api.v1.ReadConsistency;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
+import dev.store.raft.keyspace.LeaseDigest;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.raft.v1.Command;
 import dev.store.raft.v1.CommandResult;
@@ -76,6 +79,7 @@ public final class LeaseService implements BindableService {
                         MAX_KEEP_ALIVES_IN_FLIGHT,
                         this::keepAlive)
                 .as(WorkClass.HEARTBEAT)
+                .unary(LeaseGrpc.getPreviewRevokeMethod(), MethodPermission.readLeases(), this::previewRevoke)
                 .unary(LeaseGrpc.getTimeToLiveMethod(), MethodPermission.readLeases(), this::timeToLive)
                 .unary(LeaseGrpc.getListMethod(), MethodPermission.readLeases(), this::list)
                 .bound();
@@ -97,12 +101,30 @@ public final class LeaseService implements BindableService {
 
     private CompletableFuture<LeaseRevokeResponse> revoke(Caller caller, LeaseRevokeRequest request) {
         Requests.leaseId(request.getLeaseId());
-        RevokeLease revoke =
-                RevokeLease.newBuilder().setLeaseId(request.getLeaseId()).build();
+        int digestBytes = request.getExpectedDigest().size();
+        if (digestBytes != 0 && digestBytes != LeaseDigest.BYTES) {
+            throw new StoreException(
+                    ErrorCode.INVALID_ARGUMENT,
+                    "expected_digest: " + digestBytes + " bytes (expected: the digest of a preview)");
+        }
+        RevokeLease revoke = RevokeLease.newBuilder()
+                .setLeaseId(request.getLeaseId())
+                .setExpectedDigest(request.getExpectedDigest())
+                .build();
         return propose(caller.command().setRevokeLease(revoke))
                 .thenApply(result -> LeaseRevokeResponse.newBuilder()
                         .setHeader(headers.at(result.getRevision()))
                         .setDeleted(result.getRevokeLease().getDeleted())
+                        .build());
+    }
+
+    private CompletableFuture<LeasePreviewRevokeResponse> previewRevoke(
+            Caller caller, LeasePreviewRevokeRequest request) {
+        Requests.leaseId(request.getLeaseId());
+        return reads.large(
+                ReadOptions.getDefaultInstance(),
+                view -> RevocationPreview.of(VisibleLeases.to(caller, replica).revocation(request.getLeaseId()))
+                        .setHeader(headers.at(view.revision()))
                         .build());
     }
 
