@@ -24,12 +24,12 @@ enum Effect {
             Gateway/Explain Gateway/Get
             Imports/Check Imports/ListWrites Imports/ListZnodes
             KV/Get KV/Range
-            Lease/List Lease/TimeToLive
+            Lease/List Lease/PreviewRevoke Lease/TimeToLive
             Locks/DescribeLock Locks/ListLocks
             Maintenance/Diagnose Maintenance/Hash Maintenance/Snapshot Maintenance/Status
             Quotas/ListQuotas
             Regions/Status
-            Review/Get Review/List Review/ListRules
+            Review/Get Review/List Review/ListRules Review/Preview
             Setup/Export Setup/Plan
             Traffic/DescribeService Traffic/Explain Traffic/Get Traffic/Subscribers
             Xds/Bootstrap Xds/Dump Xds/ListClients Xds/Rollout

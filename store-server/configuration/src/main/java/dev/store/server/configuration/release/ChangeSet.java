@@ -75,6 +75,11 @@ public record ChangeSet(
         return new ChangeSet(method, request, edits, author, comment, all, options, step, originals);
     }
 
+    /** The same edits without a refusal for any harm, so that an evaluation can list them all. */
+    public ChangeSet allowingAll() {
+        return allowing(Harm.ids());
+    }
+
     ChangeSet with(Option option, boolean wanted) {
         Set<Option> all = wanted ? Set.copyOf(Sets.union(options, Set.of(option))) : options;
         return new ChangeSet(method, request, edits, author, comment, allowed, all, step, originals);

@@ -124,14 +124,7 @@ public final class ChangeSetWrite implements OptimisticTxnRunner.Change<Written>
     private List<EntryName> ruled(Evaluation evaluation) {
         Attempt attempt = evaluation.attempt();
         ApprovalRules rules = context.approvalRules(attempt.view, caller.namespace());
-        List<EntryName> ruled = evaluation.effects().stream()
-                .filter(effect -> !(effect instanceof Effect.None
-                        || (effect instanceof Effect.Step step && step.needsNoApproval())))
-                .map(Effect::name)
-                .distinct()
-                .sorted()
-                .filter(rules::covers)
-                .toList();
+        List<EntryName> ruled = evaluation.ruled(rules);
         rules.guard(attempt.command);
         return ruled;
     }

@@ -8,6 +8,7 @@ import dev.store.api.v1.ConfigApplyRequest;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
 import dev.store.api.v1.ConfigDeletion;
+import dev.store.api.v1.ConfigDetails;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigEndGrayRequest;
 import dev.store.api.v1.ConfigGrpc;
@@ -67,7 +68,8 @@ public final class ChangeSets {
                 namespace,
                 request.getKey(),
                 request.getToVersion(),
-                expected(request.hasExpectedVersion(), request.getExpectedVersion()));
+                expected(request.hasExpectedVersion(), request.getExpectedVersion()),
+                request.hasDetails() ? request.getDetails() : null);
         return ChangeSet.of(ConfigGrpc.getRollbackMethod(), request, List.of(edit))
                 .by(request.getAuthor(), request.getComment())
                 .allowing(request.getAllowList());
@@ -102,7 +104,8 @@ public final class ChangeSets {
                         namespace,
                         old.getKey(),
                         old.getVersion(),
-                        expected(old.hasExpectedVersion(), old.getExpectedVersion()))));
+                        expected(old.hasExpectedVersion(), old.getExpectedVersion()),
+                        null)));
         edits.addAll(deletions(namespace, request.getDeletionsList()));
         ConfigRequests.distinct("entries", names(edits));
         List<Edit> schemas = request.getSchemasList().stream()
@@ -266,12 +269,19 @@ public final class ChangeSets {
         return edits;
     }
 
-    private static Edit restore(String namespace, ConfigKey key, long version, @Nullable Long expected) {
+    private static Edit restore(
+            String namespace, ConfigKey key, long version, @Nullable Long expected, @Nullable ConfigDetails details) {
         EntryName name = ConfigRequests.entry(namespace, key);
         if (version <= 0) {
             throw ConfigRequests.invalid("to_version", String.valueOf(version), "1 or more");
         }
-        return new Edit.Restore(name, version, expected);
+        if (details != null) {
+            ConfigRequests.draft(ConfigDraft.newBuilder()
+                    .putAllLabels(details.getLabelsMap())
+                    .setDescription(details.getDescription())
+                    .build());
+        }
+        return new Edit.Restore(name, version, expected, details);
     }
 
     private static List<Edit> deletions(String namespace, List<ConfigDeletion> deletions) {

@@ -1,7 +1,9 @@
 package dev.store.server.configuration.release;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.v1.ConfigDetails;
 import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigRetention;
 import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.server.configuration.model.names.EntryName;
@@ -16,8 +18,27 @@ public sealed interface Edit {
     /** Publishes a draft. */
     record Put(EntryName name, ConfigDraft draft) implements Edit {}
 
-    /** Publishes the content of an old version again. */
-    record Restore(EntryName name, long version, @Nullable Long expected) implements Edit {}
+    /**
+     * Publishes the content of an old version again.
+     *
+     * @param details null keeps the labels and the description of that version
+     */
+    record Restore(
+            EntryName name,
+            long version,
+            @Nullable Long expected,
+            @Nullable ConfigDetails details) implements Edit {
+        /** The old version with the labels and the description that the new one gets. */
+        public ConfigEntry withDetails(ConfigEntry old) {
+            return details == null
+                    ? old
+                    : old.toBuilder()
+                            .clearLabels()
+                            .putAllLabels(details.getLabelsMap())
+                            .setDescription(details.getDescription())
+                            .build();
+        }
+    }
 
     /** Deletes an entry by writing a last version, so that its numbers continue and the history shows the deletion. */
     record Delete(EntryName name, @Nullable Long expected) implements Edit {}

@@ -296,6 +296,23 @@ public final class Evaluation {
         return staging != null || !effects.stream().allMatch(Effect.None.class::isInstance);
     }
 
+    /** The targets whose change needs approval. */
+    public List<EntryName> ruled(ApprovalRules rules) {
+        return effects.stream()
+                .filter(effect -> !(effect instanceof Effect.None
+                        || (effect instanceof Effect.Step step && step.needsNoApproval())))
+                .map(Effect::name)
+                .distinct()
+                .sorted()
+                .filter(rules::covers)
+                .toList();
+    }
+
+    /** The harms that the change set does, with their descriptions. Only the caller may see them. */
+    public Map<Harm, Set<String>> harms() {
+        return changesAnything() ? attempt.harms.found() : Map.of();
+    }
+
     /** The violations of the forced schemas. */
     List<ConfigViolation> violations() {
         return violations;

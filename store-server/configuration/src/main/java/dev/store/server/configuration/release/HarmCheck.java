@@ -123,6 +123,11 @@ public final class HarmCheck {
                 .toList();
     }
 
+    /** The descriptions of each harm that was found. */
+    Map<Harm, Set<String>> found() {
+        return found;
+    }
+
     /** Logs the protection that a committed write has removed, because the audit log may be off. */
     void log(Caller caller) {
         found.getOrDefault(Harm.LOST_PROTECTION, Set.of())
@@ -133,7 +138,7 @@ public final class HarmCheck {
                         lost));
     }
 
-    static List<String> shortened(List<String> all) {
+    public static List<String> shortened(List<String> all) {
         return all.size() <= MAX_LISTED
                 ? all
                 : Stream.concat(all.stream().limit(MAX_LISTED), Stream.of("and " + (all.size() - MAX_LISTED) + " more"))

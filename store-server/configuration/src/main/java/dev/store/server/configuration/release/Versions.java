@@ -82,13 +82,15 @@ final class Versions {
         ConfigDraft draft = ConfigTypes.copy(old, ConfigDraft.newBuilder())
                 .setContent(context.secrets().open(attempt.stored, name, old).getContent())
                 .setSecret(old.getSecret())
-                .putAllLabels(old.getLabelsMap())
-                .setDescription(old.getDescription())
+                .putAllLabels(edit.withDetails(old).getLabelsMap())
+                .setDescription(edit.withDetails(old).getDescription())
                 .build();
         EntryState before = replaceable(name, edit.expected());
+        ConfigEntry.Builder next = fromDraft(before, draft, ConfigCause.CONFIG_CAUSE_ROLLBACK);
+        boolean onlyDetails = edit.details() != null && old.getVersion() == before.newestNumber();
         return released(
                 before,
-                fromDraft(before, draft, ConfigCause.CONFIG_CAUSE_ROLLBACK).setFromVersion(old.getVersion()));
+                onlyDetails ? next.setCause(ConfigCause.CONFIG_CAUSE_PUBLISH) : next.setFromVersion(old.getVersion()));
     }
 
     Effect delete(Edit.Delete edit) {

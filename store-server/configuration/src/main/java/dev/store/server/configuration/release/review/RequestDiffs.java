@@ -123,8 +123,9 @@ final class RequestDiffs {
         }
         if (next == null) {
             diff.addDetails("Deletes the entry.");
-        } else if (edit instanceof Edit.Restore) {
-            diff.addDetails("Rolls back to version " + next.getVersion() + ".");
+        } else if (edit instanceof Edit.Restore restore) {
+            diff.addDetails((restore.details() == null ? "Rolls back to version " : "Publishes the content of version ")
+                    + next.getVersion() + ".");
         } else if (edit instanceof Edit.EndCanary) {
             diff.addDetails("Promotes canary version " + next.getVersion() + " to all instances.");
         } else if (edit instanceof Edit.Canary canary) {

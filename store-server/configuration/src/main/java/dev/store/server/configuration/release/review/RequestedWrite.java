@@ -35,6 +35,7 @@ record RequestedWrite(ReviewChange change, ChangeSet changes) {
                     case ROLLBACK -> ChangeSets.rollback(namespace, change.getRollback());
                     case START_GRAY -> ChangeSets.startGray(namespace, change.getStartGray());
                     case PROMOTE_GRAY -> ChangeSets.promoteGray(namespace, change.getPromoteGray());
+                    case ABORT_GRAY -> ChangeSets.abortGray(namespace, change.getAbortGray());
                     case SET_SCHEMA -> ChangeSets.setSchema(namespace, change.getSetSchema());
                     case DELETE_SCHEMA -> ChangeSets.deleteSchema(namespace, change.getDeleteSchema());
                     case SET_RETENTION -> ChangeSets.setRetention(namespace, change.getSetRetention());
@@ -124,7 +125,8 @@ record RequestedWrite(ReviewChange change, ChangeSet changes) {
             return Optional.of(next.build());
         }
         return switch (edit) {
-            case Edit.Restore restore -> stored.findVersion(name, restore.version());
+            case Edit.Restore restore ->
+                stored.findVersion(name, restore.version()).map(restore::withDetails);
             case Edit.Canary _, Edit.EndCanary _ -> stored.findVersion(name, head.getGrayVersion());
             case Edit.Delete _ ->
                 Optional.of(ConfigEntry.newBuilder().setDeleted(true).build());

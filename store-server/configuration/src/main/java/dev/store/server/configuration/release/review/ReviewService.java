@@ -13,6 +13,7 @@ import dev.store.api.v1.ReviewListRequest;
 import dev.store.api.v1.ReviewListResponse;
 import dev.store.api.v1.ReviewListRulesRequest;
 import dev.store.api.v1.ReviewListRulesResponse;
+import dev.store.api.v1.ReviewPreviewRequest;
 import dev.store.api.v1.ReviewRule;
 import dev.store.api.v1.ReviewRuleRequest;
 import dev.store.api.v1.ReviewSubmitRequest;
@@ -49,31 +50,32 @@ public final class ReviewService implements BindableService {
     private static final MethodPermission<ReviewDecisionRequest> DECIDE =
             MethodPermission.<ReviewDecisionRequest>writes(SOME).asAdminAction();
 
-    private static final MethodPermission<ReviewSubmitRequest> SUBMIT =
-            MethodPermission.writes((permissions, caller, request) -> {
-                permissions.requireSome(KIND, caller.namespace());
-                // A request needs the permissions of the call that would make its write directly.
-                ReviewChange change = request.getChange();
-                switch (change.getWriteCase()) {
-                    case PUBLISH -> ConfigPermissions.PUBLISH.check().check(permissions, caller, change.getPublish());
-                    case DELETE -> ConfigPermissions.DELETE.check().check(permissions, caller, change.getDelete());
-                    case PURGE -> ConfigPermissions.PURGE.check().check(permissions, caller, change.getPurge());
-                    case ROLLBACK ->
-                        ConfigPermissions.ROLLBACK.check().check(permissions, caller, change.getRollback());
-                    case START_GRAY ->
-                        ConfigPermissions.START_GRAY.check().check(permissions, caller, change.getStartGray());
-                    case PROMOTE_GRAY ->
-                        ConfigPermissions.END_GRAY.check().check(permissions, caller, change.getPromoteGray());
-                    case SET_SCHEMA ->
-                        ConfigPermissions.SET_SCHEMA.check().check(permissions, caller, change.getSetSchema());
-                    case DELETE_SCHEMA ->
-                        ConfigPermissions.DELETE_SCHEMA.check().check(permissions, caller, change.getDeleteSchema());
-                    case SET_RETENTION ->
-                        ConfigPermissions.SET_RETENTION.check().check(permissions, caller, change.getSetRetention());
-                    case APPLY -> ConfigPermissions.APPLY.check().check(permissions, caller, change.getApply());
-                    case WRITE_NOT_SET -> {}
-                }
-            });
+    /** A request or a preview needs the permissions of the call that would make its write directly. */
+    private static final MethodPermission.Check<ReviewChange> OF_WRITE = (permissions, caller, change) -> {
+        permissions.requireSome(KIND, caller.namespace());
+        switch (change.getWriteCase()) {
+            case PUBLISH -> ConfigPermissions.PUBLISH.check().check(permissions, caller, change.getPublish());
+            case DELETE -> ConfigPermissions.DELETE.check().check(permissions, caller, change.getDelete());
+            case PURGE -> ConfigPermissions.PURGE.check().check(permissions, caller, change.getPurge());
+            case ROLLBACK -> ConfigPermissions.ROLLBACK.check().check(permissions, caller, change.getRollback());
+            case START_GRAY -> ConfigPermissions.START_GRAY.check().check(permissions, caller, change.getStartGray());
+            case PROMOTE_GRAY -> ConfigPermissions.END_GRAY.check().check(permissions, caller, change.getPromoteGray());
+            case ABORT_GRAY -> ConfigPermissions.END_GRAY.check().check(permissions, caller, change.getAbortGray());
+            case SET_SCHEMA -> ConfigPermissions.SET_SCHEMA.check().check(permissions, caller, change.getSetSchema());
+            case DELETE_SCHEMA ->
+                ConfigPermissions.DELETE_SCHEMA.check().check(permissions, caller, change.getDeleteSchema());
+            case SET_RETENTION ->
+                ConfigPermissions.SET_RETENTION.check().check(permissions, caller, change.getSetRetention());
+            case APPLY -> ConfigPermissions.APPLY.check().check(permissions, caller, change.getApply());
+            case WRITE_NOT_SET -> {}
+        }
+    };
+
+    private static final MethodPermission<ReviewSubmitRequest> SUBMIT = MethodPermission.writes(
+            (permissions, caller, request) -> OF_WRITE.check(permissions, caller, request.getChange()));
+
+    private static final MethodPermission<ReviewPreviewRequest> PREVIEW = MethodPermission.reads(
+            (permissions, caller, request) -> OF_WRITE.check(permissions, caller, request.getChange()));
 
     private final ReviewContext context;
 
@@ -94,6 +96,12 @@ public final class ReviewService implements BindableService {
                         onRule(AccessAction.ACCESS_ACTION_OVERRIDE, AccessAction.ACCESS_ACTION_MANAGE),
                         (caller, request) -> runner().run(caller, new RuleChange(context, caller, request, false)))
                 .unary(ReviewGrpc.getListRulesMethod(), MethodPermission.reads(SOME), this::listRules)
+                .unary(
+                        ReviewGrpc.getPreviewMethod(),
+                        PREVIEW,
+                        (caller, request) -> new WritePreview(
+                                        context, caller, RequestedWrite.of(caller.namespace(), request.getChange()))
+                                .run())
                 .unary(ReviewGrpc.getSubmitMethod(), SUBMIT, this::submit)
                 .unary(ReviewGrpc.getListMethod(), MethodPermission.reads(SOME), this::list)
                 .unary(ReviewGrpc.getGetMethod(), MethodPermission.reads(SOME), this::get)

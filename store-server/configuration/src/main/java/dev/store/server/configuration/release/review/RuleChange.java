@@ -11,9 +11,12 @@ import dev.store.api.v1.ReviewRuleRequest;
 import dev.store.api.v1.ReviewRuleResponse;
 import dev.store.raft.Caller;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.raft.keyspace.KeyspaceView;
 import dev.store.raft.v1.ApprovalRuleRecord;
 import dev.store.raft.v1.CommandResult;
+import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.ConfigPermissions;
+import dev.store.server.configuration.model.StoredHead;
 import dev.store.server.configuration.model.names.ConfigRequests;
 import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.configuration.release.HarmCheck;
@@ -22,6 +25,7 @@ import dev.store.server.configuration.release.OptimisticTxnRunner.Plan;
 import dev.store.server.configuration.release.StoredRules;
 import dev.store.server.kernel.auth.Authorizer;
 import dev.store.server.kernel.records.RecordCommand;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -82,7 +86,8 @@ final class RuleChange implements Change<ReviewRuleResponse> {
         if (!extended) {
             refuseUnlessAllowed(unreviewed, allow);
         }
-        warnings = Stream.concat(modeWarning(context.config().authorizer()).stream(), unreviewed.stream())
+        warnings = Stream.of(modeWarning(context.config().authorizer()), emptyGroupWarning(rules.view()), unreviewed)
+                .flatMap(List::stream)
                 .toList();
         long revision = rules.view().revision();
         if (existing.isPresent() && existing.get().getWithReferences() == extended) {
@@ -114,6 +119,19 @@ final class RuleChange implements Change<ReviewRuleResponse> {
                                 : Stream.concat(unreviewed.stream(), Stream.of(WHO_CAN_COVER))
                                         .toList())
                 .enforce();
+    }
+
+    /** A rule for a mistyped group would protect nothing. */
+    private List<String> emptyGroupWarning(KeyspaceView view) {
+        if (group.isEmpty()) {
+            return List.of();
+        }
+        List<StoredHead> live = new ArrayList<>();
+        new ConfigKeyspaceReader(view)
+                .entries(caller.namespace(), group, null, false, head -> !(head.isLive() && live.add(head)));
+        return live.isEmpty()
+                ? List.of("group " + group + " has no entries; check the spelling of its name")
+                : List.of();
     }
 
     /** The permission to set a rule that reaches the entries of other groups. */

@@ -16,6 +16,7 @@ import dev.store.raft.v1.ConfigRecord;
 import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.StaleRequests;
+import dev.store.server.configuration.model.names.ConfigRequests;
 import dev.store.server.configuration.model.names.EntryName;
 import dev.store.server.configuration.release.Evaluation;
 import dev.store.server.configuration.release.HarmCheck;
@@ -49,6 +50,9 @@ final class Submission implements Change<ReviewSubmitResponse> {
     Submission(ReviewContext context, Caller caller, RequestedWrite write, boolean replace) {
         this.replace = replace;
         write.validate(caller.namespace());
+        if (write.change().hasAbortGray()) {
+            throw ConfigRequests.invalid("change", "abort_gray", "another write; an abort needs no approval");
+        }
         this.context = context;
         this.caller = caller;
         this.write = write;

@@ -17,6 +17,7 @@ import dev.store.api.v1.ChangeRequest.State;
 import dev.store.api.v1.ConfigDeleteRequest;
 import dev.store.api.v1.ConfigDeleteSchemaRequest;
 import dev.store.api.v1.ConfigDeletion;
+import dev.store.api.v1.ConfigDetails;
 import dev.store.api.v1.ConfigEntry;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigOutcome;
@@ -34,7 +35,10 @@ import dev.store.api.v1.ReviewDecisionResponse;
 import dev.store.api.v1.ReviewDiff;
 import dev.store.api.v1.ReviewGetResponse;
 import dev.store.api.v1.ReviewGrpc;
+import dev.store.api.v1.ReviewHarm;
 import dev.store.api.v1.ReviewListRulesRequest;
+import dev.store.api.v1.ReviewPreviewRequest;
+import dev.store.api.v1.ReviewPreviewResponse;
 import dev.store.api.v1.ReviewSubmitRequest;
 import dev.store.api.v1.ReviewSubmitResponse;
 import dev.store.server.kernel.auth.Authorizer;
@@ -287,6 +291,56 @@ class ReviewServiceTest extends OneReviewNode {
                 ReviewChange.newBuilder().setPromoteGray(end()),
                 "+2");
         assertThat(newest(ENTRY).getCanarySteps(0).getReview().getApprover()).isEqualTo("token:bob");
+    }
+
+    @Test
+    void aPreviewReportsTheApprovalAndTheHarmsThatTheWriteIsRefusedFor() {
+        config("carol").publish(publication(ENTRY, "1").build());
+        ReviewChange.Builder emptying = ReviewChange.newBuilder().setPublish(publication(ENTRY, ""));
+        assertThat(preview(emptying).getNeedsApproval()).isFalse();
+        assertThat(preview(emptying).getHarmsList())
+                .extracting(ReviewHarm::getId)
+                .containsExactly("empty-content");
+        assertThat(preview(emptying).getWarningsList()).isEmpty();
+        require("pay");
+        assertThat(preview(emptying).getNeedsApproval()).isTrue();
+        assertThat(preview(ReviewChange.newBuilder().setPublish(publication(ENTRY, "1")))
+                        .getChanges())
+                .isFalse();
+        assertThat(history()).hasSize(1);
+
+        review("bob").approve(decision(submit("alice", ReviewChange.newBuilder().setStartGray(canary("2")))));
+        ReviewChange.Builder abort = ReviewChange.newBuilder().setAbortGray(end());
+        assertThat(List.of(preview(ReviewChange.newBuilder().setPromoteGray(end())), preview(abort)))
+                .allMatch(step -> step.getExempt() && !step.getNeedsApproval());
+        refused(ErrorCode.INVALID_ARGUMENT, () -> submit("alice", abort));
+        refused(ErrorCode.GRAY_ACTIVE, () -> preview(emptying));
+    }
+
+    private ReviewPreviewResponse preview(ReviewChange.Builder change) {
+        return review("carol")
+                .preview(ReviewPreviewRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setChange(change)
+                        .build());
+    }
+
+    @Test
+    void aRequestForOtherDetailsShowsThemAndKeepsTheContent() {
+        config("carol").publish(publication(ENTRY, "1").build());
+        require("pay");
+        long id = submit(
+                "alice",
+                ReviewChange.newBuilder()
+                        .setRollback(ConfigRollbackRequest.newBuilder()
+                                .setKey(end().getKey())
+                                .setToVersion(1)
+                                .setDetails(ConfigDetails.newBuilder().setDescription("limits"))));
+        assertThat(show("bob", id).getDiffs(0).getDetailsList())
+                .containsExactly("Publishes the content of version 1.", "Description: \"limits\".");
+        review("bob").approve(decision(id));
+        assertThat(newest(ENTRY).getDescription()).isEqualTo("limits");
+        assertThat(newest(ENTRY).getContent().toStringUtf8()).isEqualTo("1");
     }
 
     @Test
