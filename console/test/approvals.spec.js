@@ -59,10 +59,8 @@ test("an edit becomes a request, which another user approves after seeing its di
     await page.getByRole("button", { name: /^Review/ }).click();
     await page.getByRole("dialog").getByLabel("Reason").fill(HOSTILE);
     await expect(page.getByRole("dialog")).toContainText("Approval is required");
-    await button(page.getByRole("dialog"), "Publish").click();
-    await expect(dialog(page, "Make a harmful change?")).toContainText("a new reference was not checked");
-    await button(page, "Change anyway").click();
-    await expect(dialog(page, "Approval required")).toBeVisible();
+    await expect(page.getByRole("dialog")).toContainText("a new reference was not checked");
+    await page.getByLabel("Make this change anyway").check();
     await expect(page.getByLabel("This is an emergency")).toBeHidden();
     await page.screenshot({ path: info.outputPath("required.png") });
     await button(page, "Request approval").click();
@@ -123,6 +121,10 @@ test("the steps of an approved canary release take effect at once, and say so", 
         await expect(page.getByRole("dialog")).toContainText("This takes effect at once");
         await button(page, "Cancel").click();
     }
+    await button(page, "Promote").click();
+    await page.getByLabel("Reason").fill("it works");
+    await button(page.getByRole("dialog"), "Promote").click();
+    await expect(page.getByText("Promoted version 1.")).toBeVisible();
 });
 
 test("an override shows in the history, and makes an open request stale", async ({
@@ -144,7 +146,7 @@ test("an override shows in the history, and makes an open request stale", async 
     await button(page, "Roll back to version 1").click();
     await page.getByRole("dialog").getByLabel("Reason").fill("2 was wrong");
     await expect(page.getByRole("dialog")).toContainText("Approval is required");
-    await button(page.getByRole("dialog"), "Roll back").click();
+
     await page.getByLabel("This is an emergency").check();
     await page.getByLabel("Reason for the override").fill("checkout is down");
     await button(page, "Override approval").click();
@@ -184,4 +186,59 @@ test("a request of a plan tells an entry from its schema", async ({ page, open, 
     await button(dialog(page, "Approve request 1?"), "Approve").click();
     await expect(link(page, `schema of ${entry}`)).toHaveAttribute("href", /tab=schema/);
     expect(await stored()).toBe("max: 5");
+});
+
+test("a retry files one request, the entry shows it, and its author reopens it after a rejection", async ({
+    page,
+    open,
+    namespace,
+    user,
+}) => {
+    await call("config/publish", { namespace, drafts: [draft("max: 1\n")] });
+    await call("review/set-rule", { namespace, group: "shop" });
+    await open("config", { entry, tab: "edit" }, { token: await user("alice", "write") });
+    await setEditorText(page.locator("store-editor"), "max: 250\n");
+    await button(page, "Review and publish").click();
+    await page.getByLabel("Reason").fill("more");
+    await page.route("**/review/submit", (route) => route.fetch().then(() => route.abort()), { times: 1 });
+    await button(page, "Request approval").click();
+    await expect(page.getByRole("dialog").getByRole("alert")).toContainText("check whether it took effect");
+    await button(page, "Request approval").click();
+    await expect(page.getByText("Submitted request 1 for approval.")).toBeVisible();
+    expect((await call("review/list", { namespace })).requests).toHaveLength(1);
+
+    await page.evaluate((hash) => (location.hash = hash), `#/config?ns=${namespace}&entry=${entry}`);
+    await expect(page.getByRole("note")).toContainText(/Request 1\s+by\s+alice.*awaits approval/s);
+    await link(page, "Request 1").click();
+    await call("review/reject", { namespace, id: "1", comment: "too much" });
+    await page.reload();
+    await button(page, "Reopen the edit").click();
+    await expect(page.locator("store-editor")).toContainText("max: 250");
+});
+
+test("a rule that appears while a dialog is open turns its write into a request", async ({
+    page,
+    open,
+    namespace,
+    stored,
+}) => {
+    await call("config/publish", { namespace, drafts: [draft("max: 1\n")] });
+    await open("config", { entry });
+    await button(page, "Delete").click();
+    await page.getByLabel("Reason").fill("unused");
+    await call("review/set-rule", { namespace, group: "shop" });
+    await button(page.getByRole("dialog"), "Delete").click();
+    await expect(page.getByRole("dialog")).toContainText(/Approval is required.*confirm again/s);
+    expect((await call("review/list", { namespace })).requests).toEqual([]);
+    await button(page, "Request approval").click();
+    await expect(page.getByText("Submitted request 1 for approval.")).toBeVisible();
+    expect(await stored()).toBe("max: 1\n");
+});
+
+test("a rule for a group without entries gets a warning", async ({ page, open }) => {
+    await open("approvals", { tab: "rules" });
+    await button(page, "Require approval").click();
+    await page.getByRole("textbox", { name: "Group" }).fill("shpo");
+    await button(dialog(page, "Require approval"), "Require approval").click();
+    await expect(page.getByText("shpo has no entries")).toBeVisible();
 });

@@ -103,6 +103,7 @@ test("changes that depend on each other are a conflict, and each choice restores
         "replaced element with a wrapped value": ["xml", xml("\na\n", 1), xml("\na\n", 2), xml("\nb\n", 1)],
         "dotted and nested": ["yaml", "a:\ns:\n  h: 1\n", "s.p: 1\na:\ns:\n  h: 1\n", "a:\ns:\n  h: 1\n  p: 2\n"],
         "kebab and camel case": ["properties", "a=1\n", "max-size=1\na=1\n", "a=1\nmaxSize=2\n"],
+        "exported variable": ["dotenv", "A=1\n", "export N=1\nA=1\n", "A=1\nN=2\n"],
         "escaped key": ["properties", "a=1\n", "\\u0078=1\na=1\n", "a=1\nx=2\n"],
         "reordered list": ["yaml", hosts("abc"), hosts("abc", "a"), hosts("cba")],
         "renamed parent": ["yaml", "a:\n  x: 1\n  y: 1\n", "a:\n  x: 1\n  y: 2\n", "b:\n  x: 1\n  y: 1\n"],

@@ -36,10 +36,9 @@ test("an entry shows its users, a rollback asks before it breaks them, and a rul
     await link(page, "History").click();
     await button(page, "Roll back to version 1").click();
     await page.getByRole("dialog").getByLabel("Reason").fill("back");
+    await expect(page.getByRole("dialog")).toContainText("pay/app cannot be resolved");
+    await page.getByLabel("Make this change anyway").check();
     await button(page.getByRole("dialog"), "Roll back").click();
-    const question = page.getByRole("dialog", { name: "Make a harmful change?" });
-    await expect(question).toContainText("pay/app cannot be resolved");
-    await button(question, "Change anyway").click();
     await expect(page.getByText("Published version 1 again")).toBeVisible();
 
     await open("approvals", { tab: "rules" });

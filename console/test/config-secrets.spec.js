@@ -164,6 +164,7 @@ test("making an entry secret removes its stored draft, and warns of the lost his
     await expect(page.getByRole("dialog")).toContainText("its earlier versions are deleted");
     await expect(page.getByRole("dialog")).toContainText("roles that may read it but not reveal it");
     await expect(page.getByLabel("Some subscribers first")).toHaveCount(0);
+    await page.getByLabel("Make this change anyway").check();
     await confirm(page);
     await expect(page.locator("store-config-content store-secret")).toBeVisible();
     expect((await stored()).secret).toBe(true);
@@ -228,4 +229,32 @@ test("a promotion reads a secret only if it is selected, and keeps it secret", a
     await expect(page.getByText("1 secret not compared")).toBeVisible();
     expect(reveals).toHaveLength(1);
     expect(await stored()).toMatchObject({ secret: true, content: base64(`password: ${MARKER}\n`) });
+});
+
+test("a writer who may not reveal a secret edits its description", async ({
+    page,
+    open,
+    namespace,
+    publish,
+    stored,
+    reveals,
+}) => {
+    await publish(MARKER);
+    const before = await stored();
+    await open(
+        "config",
+        { entry },
+        { token: await tokenWith({ namespace, actions: ["read", "write"], prefix: "shop/" }) },
+    );
+    await button(page, "Description and labels").click();
+    await page.getByRole("dialog").getByRole("textbox", { name: "Description" }).fill("rotated monthly");
+    await confirm(page);
+    await expect(page.getByText("Published version 2.")).toBeVisible();
+    expect(await stored()).toMatchObject({
+        content: before.content,
+        secret: true,
+        description: "rotated monthly",
+        cause: "CONFIG_CAUSE_PUBLISH",
+    });
+    expect(reveals).toEqual([]);
 });

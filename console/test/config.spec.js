@@ -3,12 +3,15 @@ import {
     base64,
     button,
     call,
+    cli,
+    endpoint,
     expect,
     expectAccessible,
     HOSTILE,
     link,
     setEditorText,
     spawnCli,
+    startCli,
     test as base,
     text,
     tokenFor,
@@ -130,8 +133,8 @@ test("history compares any two versions, rolls back, and restores a deleted entr
     await button(page, "Delete").click();
     await expect(page.getByRole("dialog")).toContainText("This entry is used by app/uses.yaml.");
     await page.getByRole("dialog").getByLabel("Reason").fill("unused");
+    await page.getByLabel("Make this change anyway").check();
     await button(page.getByRole("dialog"), "Delete").click();
-    await button(page, "Change anyway").click();
     await expect(page.getByRole("row", { name: /Version 5/ })).toContainText("Deletion");
     await expect(stored()).rejects.toThrow("CONFIG_NOT_FOUND");
     await button(page, "Restore version 2").click();
@@ -161,8 +164,10 @@ test("a rejection outlasts its subscriber, and stops the promotion", async ({ pa
     await expect(page.getByText("Rejected by shop-1.")).toBeVisible();
     await button(page, "Promote").click();
     await page.getByRole("dialog").getByLabel("Reason").fill("ship it");
+    await expect(page.getByRole("dialog")).toContainText("was rejected by shop-1");
     await button(page.getByRole("dialog"), "Promote").click();
-    await expect(page.getByRole("dialog", { name: "Make a harmful change?" })).toContainText("rejected by shop-1");
+    await expect(page.getByLabel("Make this change anyway")).toBeFocused();
+    expect((await call("config/get", { namespace, key })).entry.version).toBe("1");
 });
 
 test("a canary release reaches a real subscriber, and is aborted or promoted", async ({
@@ -298,14 +303,12 @@ test("removing the protection of a service needs a confirmation", async ({ page,
     await button(page, "Review and publish").click();
     await confirm(page, "Publish", "shorter timeout");
 
-    const question = page.getByRole("dialog", { name: "Make a harmful change?" });
-    await expect(question).toContainText("tls is removed");
-    await button(question, "Cancel").click();
-    await expect(page.getByText("Nothing was changed.")).toBeVisible();
+    await expect(page.getByRole("dialog")).toContainText(/tls is removed/i);
+    await expect(page.getByLabel("Make this change anyway")).toBeFocused();
     expect((await call("config/get", { namespace, key: policy })).entry.version).toBe("1");
 
+    await page.getByLabel("Make this change anyway").check();
     await button(page, "Publish").click();
-    await button(question, "Change anyway").click();
     await expect(page.locator(".facts")).toContainText("shorter timeout");
 });
 
@@ -335,4 +338,90 @@ test("a conflict keeps the chosen bytes, labels and reason", async ({ page, open
     await expect(page.getByText("Published version 3.")).toBeVisible();
     const published = { ...details("me"), content: base64("pw\u00a0two"), comment: " é  <b> " };
     expect((await call("config/get", { namespace, key })).entry).toMatchObject(published);
+});
+
+test("a double click opens one dialog, and a deletion is confirmed again after a conflict", async ({
+    page,
+    open,
+    publish,
+    stored,
+}) => {
+    for (const max of [1, 2]) await publish(`max: ${max}\n`);
+    await open("config", { entry, tab: "history" });
+    await button(page, "Roll back to version 1").dblclick();
+    await expect(page.getByRole("dialog").locator(".added")).toContainText("max: 1");
+    await expect(page.locator("dialog")).toHaveCount(1);
+    await button(page, "Cancel").click();
+
+    await button(page, "Delete").click();
+    const dialog = page.getByRole("dialog");
+    await dialog.getByLabel("Reason").fill("unused");
+    // The conflict arises after the last dry run, so only the write itself can notice it.
+    await page.route("**/config/delete", (route) => publish("max: 3\n").then(() => route.continue()), { times: 1 });
+    await button(dialog, "Delete").dblclick();
+    await expect(dialog).toContainText(/at version 3.*Nothing was changed/s);
+    expect(await stored()).toBe("max: 3\n");
+    await button(dialog, "Delete").click();
+    await expect(page.getByText(`Deleted ${entry}.`)).toBeVisible();
+});
+
+test("keeping both values of one setting gets a warning", async ({ page, open, publish }) => {
+    for (const [name, type, prefix] of [
+        ["app.properties", "CONFIG_TYPE_PROPERTIES", ""],
+        ["app.env", "CONFIG_TYPE_DOTENV", "export "],
+    ]) {
+        const write = (content) => publish(content, "", { key: { ...key, name }, type });
+        await write("A=1\n");
+        await open("config", { entry: `shop/${name}`, tab: "edit" });
+        await setEditorText(page.locator("store-editor"), `A=1\n${prefix}N=1\n`);
+        await write("A=1\nN=2\n");
+        await button(page, "Review and publish").click();
+        await button(page, "Keep both").click();
+        await expect(
+            page
+                .getByRole("dialog")
+                .getByRole("note")
+                .filter({ hasText: `shop/${name}:` }),
+        ).toContainText("repeated");
+    }
+});
+
+test("the rollout status has the subscribers of all three nodes, and names a node that is down", async ({
+    page,
+    open,
+    namespace,
+    publish,
+}) => {
+    await publish("max: 1\n");
+    const subscribers = [1, 2, 3].map((node) =>
+        startCli(["config", "watch", entry, "-n", namespace, "--as", `shop-${node}`], {
+            STORE_ENDPOINTS: endpoint(node),
+        }),
+    );
+    const rows = page.locator("store-config-rollout tbody tr");
+    try {
+        await open("config", { entry, tab: "rollout" });
+        await expect(page.getByText("3 of 3 up to date")).toBeVisible({ timeout: 60_000 });
+        const { receipts } = await call("config/receipts", { namespace, key });
+        expect(new Set(receipts.map(({ member }) => member)).size).toBe(3);
+
+        const draft = { key, type: "CONFIG_TYPE_YAML", content: base64("max: 2\n") };
+        await call("config/start-gray", { namespace, draft, rule: { instances: ["shop-2"] } });
+        await expect(rows).toHaveText([/shop-1.*Version 1/s, /shop-2.*Version 2\s*Canary/s, /shop-3.*Version 1/s]);
+        await button(page, "Promote").click();
+        await expect(page.getByRole("dialog")).toContainText("including 2 outside the canary release");
+        await confirm(page, "Promote", "it works");
+        await expect(rows).toHaveText(Array(3).fill(/Version 2\s*Up to date/));
+        for (const subscriber of subscribers) await expect.poll(() => subscriber.stdout).toContain("max: 2");
+
+        await cli("cluster", "kill", "3");
+        try {
+            await expect(page.getByText(`did not respond: ${receipts[2].member}.`)).toBeVisible();
+            await expect(rows).toHaveText([/shop-1/, /shop-2/]);
+        } finally {
+            await cli("cluster", "start");
+        }
+    } finally {
+        for (const subscriber of subscribers) subscriber.stop();
+    }
 });

@@ -13,6 +13,7 @@ import {
     tokenFor,
 } from "./support/fixtures.js";
 import { seededRandom } from "./support/random.js";
+import { zooKeeperSession } from "./support/zookeeper.js";
 
 /** Reads and writes the keys of a namespace behind the page's back. */
 function store(namespace) {
@@ -54,7 +55,7 @@ test("keys are browsed, searched and deleted by prefix, and the list stays live"
     await expect(dialog).toContainText("2 keys");
     await kv.put("app/late");
     await button(dialog, "Delete keys").click();
-    await expect(dialog).toContainText("Nothing was deleted");
+    await expect(dialog).toContainText("Nothing was changed");
     await expect(dialog).toContainText("3 keys");
     await button(dialog, "Delete keys").click();
     await expect(page.getByText("60 keys")).toBeVisible();
@@ -263,8 +264,78 @@ test("Consul's and etcd's locks are shown, and a deletion says what it affects",
     await expect(dialog).toContainText(/breaks 1 lock.*for up to 60 min/s);
     await kv.put("pg/leader", "db-2");
     await button(dialog, "Delete key").click();
-    await expect(dialog).toContainText(/db-2.*Nothing was deleted/s);
+    await expect(dialog).toContainText(/db-2.*Nothing was changed/s);
     await button(dialog, "Delete key").click();
     await expect(dialog).toBeHidden();
     expect((await call("kv/list", { namespace, prefix: base64("pg/leader") })).keys).toEqual([]);
+});
+
+test("a revocation deletes nothing that its dialog has not listed", async ({ page, open, namespace }) => {
+    const kv = store(namespace);
+    const lease_id = await kv.grant();
+    await kv.put("first", "", { lease_id });
+    await open("keys", { lease: lease_id });
+    await button(page, "Revoke").click();
+    const dialog = page.getByRole("dialog");
+    await expect(dialog).toContainText("deletes 1 key");
+
+    await call("locks/lock", { namespace, name: "nightly", owner: "worker", lease_id });
+    await button(dialog, "Revoke lease").click();
+    await expect(dialog).toContainText(/1 lock.*nightly.*confirm again/s);
+
+    // This key arrives after the last dry run, so only the node can notice it.
+    await page.route("**/lease/revoke", (route) => kv.put("late", "", { lease_id }).then(() => route.continue()), {
+        times: 1,
+    });
+    await button(dialog, "Revoke lease").click();
+    await expect(dialog).toContainText(/deletes 2 keys.*late.*confirm again/s);
+    expect(await kv.get("late")).toBeDefined();
+    await button(dialog, "Revoke lease").click();
+    await expect(dialog).toBeHidden();
+    expect(await kv.get("late")).toBeUndefined();
+});
+
+test("the revocation of a ZooKeeper session names its ephemeral znodes", async ({ page, open, namespace }) => {
+    const session = await zooKeeperSession();
+    const paths = ["a", "b"].map((name) => `/${namespace}-${name}`);
+    for (const path of paths) await session.create(path, "", { ephemeral: true });
+    await open("keys", { ns: "default", lease: String(session.id) });
+    await button(page, "Revoke").click();
+    await expect(page.getByRole("dialog")).toContainText(/deletes 2 ephemeral znodes.*ends 1 ZooKeeper session/s);
+    await expect(page.getByRole("dialog").getByRole("listitem")).toContainText(paths);
+    await session.close();
+    await button(page, "Revoke lease").click();
+    await expect(page.getByRole("dialog").getByRole("alert")).toHaveText(/This lease does not exist/);
+});
+
+test("a draft survives a reload, and a new key in another directory starts empty", async ({
+    page,
+    open,
+    namespace,
+}) => {
+    const kv = store(namespace);
+    const go = (query) => page.evaluate((hash) => (location.hash = hash), `#/keys?ns=${namespace}&${query}`);
+    await kv.put("motd", "old");
+    await open("keys", { key: "motd", edit: true });
+    await expect(button(page, "Save")).toBeVisible();
+    await setEditorText(editor(page), "unsaved");
+    await go("create=true&prefix=aaa/");
+    await page.getByLabel("Name", { exact: true }).fill("aaa/one");
+    await setEditorText(editor(page), "first");
+    await go("create=true&prefix=bbb/");
+    await expect(page.getByLabel("Name", { exact: true })).toHaveValue("bbb/");
+    await expect(editor(page)).not.toContainText("first");
+
+    await page.reload();
+    await go("create=true&prefix=aaa/");
+    await expect(page.getByLabel("Name", { exact: true })).toHaveValue("aaa/one");
+    await expect(editor(page)).toContainText("first");
+    await go("key=motd&edit=true");
+    await expect(page.getByText("This is your unsaved draft")).toBeVisible();
+    await button(page, "Save").click();
+    await expect(page.getByText("Saved motd")).toBeVisible();
+    expect(text((await kv.get("motd")).value)).toBe("unsaved");
+    await link(page, "Edit").click();
+    await expect(button(page, "Save")).toBeVisible();
+    await expect(page.getByText("This is your unsaved draft")).toBeHidden();
 });

@@ -57,7 +57,7 @@ test("locks of every type are listed live, and a forced release ends only the gr
     const dialog = page.getByRole("dialog");
     await button(page, "Force release node-a").click();
     await expect(dialog.getByRole("definition")).toContainText(["node-a", first.token]);
-    await expect(dialog).toContainText("The lock passes to node-b.");
+    await expect(dialog).toContainText("node-b is first in the queue.");
     await button(dialog, "Force release").click();
     expect(await locks.holds("scheduler", await second)).toBe(true);
     await expect(region(page, "Leader")).toContainText("2 bytes of binary data");
@@ -117,4 +117,15 @@ test("a reader of one prefix pages through its locks, and cannot release them", 
     await link(page, "See why").click();
     await expect(region(page, "Decision")).toContainText("Denied");
     await expect(page.getByRole("table")).toContainText("starting with jobs/");
+});
+
+test("the activity tells a forced release from the holder's own", async ({ page, open, namespace }) => {
+    const locks = await client(namespace);
+    await locks.lock("nightly", "first");
+    await locks.unlock("nightly", "first");
+    await locks.lock("nightly", "second");
+    await open("locks", { lock: "nightly" }, { token: await tokenFor("administrator") });
+    await button(page, "Force release second").click();
+    await button(page.getByRole("dialog"), "Force release").click();
+    await expect(row(page, "Released")).toHaveText([/second.*by force/s, /first.*or stopped waiting/s]);
 });

@@ -115,7 +115,7 @@ test("the slider shifts a canary, and keeps comments and a concurrent change", a
     await services.publish(theirs);
     await dialog.getByLabel("Reason").fill("No errors so far");
     await button(dialog, "Publish").click();
-    await expect(dialog).toContainText("Nothing was published");
+    await expect(dialog).toContainText("Nothing was changed");
     expect(await services.content()).toBe(theirs);
     await button(dialog, "Publish").click();
     await expect(page.getByText("Version 3 · No errors so far")).toBeVisible();

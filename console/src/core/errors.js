@@ -7,10 +7,12 @@ import { ApiError } from "./api.js";
  */
 
 /** @type {(parts: Parts) => string | false} */
-const missing = ({ subject, value }) => Boolean(value) && `The ${subject} ${value} does not exist.`;
+const missing = ({ subject, value }) =>
+    Boolean(value) && `The ${subject} ${value.replace(/ not found$/, "")} does not exist.`;
 
 /** @type {(parts: Parts) => string | false} */
-const taken = ({ subject, value }) => Boolean(value) && `The ${subject} ${value} already exists.`;
+const taken = ({ subject, value }) =>
+    Boolean(value) && `The ${subject} ${value.replace(/ (already )?exists$/, "")} already exists.`;
 
 /** @type {(parts: Parts) => string | false} */
 const invalid = ({ subject, value, expected, advice }) =>
@@ -52,6 +54,7 @@ const WORDINGS = {
             `This would exceed the quota of ${what} in the namespace ${namespace}, which uses ${metadata.used} of ${metadata.limit}. An administrator can raise it under Access, Quotas.`
         );
     },
+    APPROVAL_REQUIRED: ({ error }) => error.message.replace(/ \(--[\w-]+\)/, ""),
     QUOTA_RATE: () => "The namespace has reached its quota of writes per second. Try again in a moment.",
     UNAUTHENTICATED: ({ subject }) =>
         subject === "user or password"
@@ -81,7 +84,7 @@ export function sentence(error) {
  * Joins phrases as sentences. A first word that is not plain, such as a path, keeps its spelling.
  * @param {...string} phrases
  */
-function sentences(...phrases) {
+export function sentences(...phrases) {
     return phrases
         .filter(Boolean)
         .map((phrase) => phrase.replace(/^[a-z](?=[a-z]*:? )/, (letter) => letter.toUpperCase()))

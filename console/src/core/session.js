@@ -143,16 +143,6 @@ export function hasPermissions() {
     return identity.value?.mode !== "ACCESS_MODE_ENFORCE" || identity.value.grants.length > 0;
 }
 
-/** The namespace to start in: "default", unless the permissions of the user are only in others. */
-export function homeNamespace() {
-    const grants = identity.value?.mode === "ACCESS_MODE_ENFORCE" ? identity.value.grants : [];
-    const patterns = grants
-        .filter((grant) => grant.kind !== "ACCESS_KIND_CLUSTER" && grant.kind !== "ACCESS_KIND_ACCESS")
-        .map((grant) => grant.namespace || "default");
-    if (patterns.some((pattern) => coversNamespace(pattern, "default"))) return "default";
-    return patterns.find((pattern) => !pattern.endsWith("*")) ?? "default";
-}
-
 /**
  * @param {string} pattern
  * @param {string} namespace

@@ -3,6 +3,9 @@
 /** The start of the keys under which views keep drafts in the tab's session storage. */
 export const DRAFT_PREFIX = `store.draft ${location.pathname} `;
 
+/** The same for the drafts that have been submitted for approval, which need no warning. */
+export const SUBMITTED_PREFIX = `store.submitted ${location.pathname} `;
+
 /** @type {Map<string, unknown>[]} */
 const tracked = [];
 
@@ -13,8 +16,8 @@ export function trackDrafts(drafts) {
     tracked.push(drafts);
 }
 
-export function storedDraftKeys() {
-    return Object.keys(sessionStorage).filter((key) => key.startsWith(DRAFT_PREFIX));
+export function storedDraftKeys(prefix = DRAFT_PREFIX) {
+    return Object.keys(sessionStorage).filter((key) => key.startsWith(prefix));
 }
 
 export function hasDrafts() {
@@ -23,5 +26,5 @@ export function hasDrafts() {
 
 export function discardAllDrafts() {
     for (const drafts of tracked) drafts.clear();
-    for (const key of storedDraftKeys()) sessionStorage.removeItem(key);
+    for (const key of [...storedDraftKeys(), ...storedDraftKeys(SUBMITTED_PREFIX)]) sessionStorage.removeItem(key);
 }

@@ -5,10 +5,11 @@ import { relativeTime } from "../core/format.js";
 import { stalled } from "../core/freshness.js";
 import { hasReturned } from "../core/oidc.js";
 import { Query } from "../core/query.js";
-import { href, navigate, route } from "../core/router.js";
-import { hasPermissions, homeNamespace, identity, refreshIdentity, signOutWarning } from "../core/session.js";
+import { href, route } from "../core/router.js";
+import { hasPermissions, identity, refreshIdentity, signOutWarning } from "../core/session.js";
 import { View } from "../core/view.js";
 import { empty, errorNotice, loaded, notice, pageHeader } from "../ui/parts.js";
+import { openReadableNamespace } from "./home.js";
 import "./new-tabs.js";
 import { SECTIONS } from "./sections.js";
 import "./sidebar.js";
@@ -23,6 +24,20 @@ class App extends View {
 
     /** Polling also notices an expired login, and a node that has come back. */
     #identity = new Query(this, () => online.value || "offline", refreshIdentity, { everyMs: REFRESH_MS });
+    /** The view waits for this, so that it sends no request that would be denied. */
+    #home = new Query(
+        this,
+        () => identity.value && [identity.value.principal, hasPermissions()],
+        async () => {
+            const { principal } = identity.value ?? {};
+            // The query also runs when the node comes back, and must then leave the user's own choice alone.
+            if (principal !== this.#started) await openReadableNamespace().catch(() => {});
+            if (hasPermissions()) this.#started = principal;
+            return true;
+        },
+    );
+    /** @type {string | undefined} the user for whom a namespace has been chosen */
+    #started;
     #module = new Query(
         this,
         () => route.value.view,
@@ -38,7 +53,7 @@ class App extends View {
         new Query(this, () => (identity.value && hasPermissions()) || undefined, checkLeader, {
             everyMs: LEADER_CHECK_MS,
         });
-        identity.subscribe(openHomeNamespace);
+
         setInterval(refreshTimes, REFRESH_MS);
         // A browser does not repeat a failed import, so the view needs a new page once the node is back.
         online.subscribe((reachable) => reachable && this.#module.error && location.reload());
@@ -72,7 +87,7 @@ class App extends View {
             return html`${pageHeader({ title: "Page not found" })}${empty({ icon: "search", title: "No view has this address", action })}`;
         }
         if (this.#module.error) return errorNotice("This view could not be loaded. Reload the page.");
-        return loaded(this.#module, (module) => {
+        return loaded({ value: this.#home.value ? this.#module.value : undefined, error: undefined }, (module) => {
             const key = JSON.stringify([view, namespace, identity.value?.principal]);
             if (this.#current?.key !== key) {
                 // After a change of view, the keyboard and a screen reader continue at its content.
@@ -118,13 +133,6 @@ function connectionNotice() {
         "warning",
         `Live updates have stopped, so this page may be out of date. ${cause ? sentence(cause) : "Reconnecting…"}`,
     );
-}
-
-/** Takes a user who has no permission in the default namespace from its overview to that of their own. */
-function openHomeNamespace() {
-    const { view, namespace } = route.value;
-    const ns = homeNamespace();
-    if (view === "" && namespace === "default" && ns !== namespace) navigate(href("", { ns }), { replace: true });
 }
 
 function refreshTimes() {

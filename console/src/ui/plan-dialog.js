@@ -11,10 +11,11 @@ const CHANGED =
  * @template P, T
  * @typedef {object} PlanOptions
  * @property {string} title
- * @property {string} confirm the label of the submit button
+ * @property {string | ((plan: P | undefined) => string)} confirm the label of the submit button
  * @property {(update: () => void) => unknown} [inputs] the fields on which the plan depends; each edit plans again
  * @property {(values: FormData) => Promise<P>} plan the dry run; if it throws, the dialog shows the refusal
- * @property {(plan: P, update: () => void) => unknown} body the result, and any fields that do not affect it
+ * @property {(plan: P, update: () => void, replan: () => void) => unknown} body the result, and any fields that do not
+ *     affect it
  * @property {(plan: P) => unknown} [outcome] the part of a plan that the user confirms, compared as JSON; by default, all
  *     but the `header`s
  * @property {(plan: P, values: FormData) => Promise<T>} submit the write. It should name the versions in the plan, so that
@@ -43,6 +44,10 @@ class PlanDialog {
     #refusal;
     /** @type {Promise<void> | undefined} the dry run for the current inputs, while it runs */
     #planning;
+    /** Whether the user has made an edit whose result is not shown yet. */
+    #outdated = true;
+    /** @type {HTMLFormElement | undefined} */
+    #form;
     #update = () => {};
 
     /** @param {PlanOptions<P, T>} options */
@@ -52,26 +57,33 @@ class PlanDialog {
 
     open() {
         const { title, confirm, danger, wide } = this.#options;
-        const refused = () => Boolean(this.#refusal);
+        const label = () =>
+            this.#refusal ? "Check again" : typeof confirm === "string" ? confirm : confirm(this.#shown?.plan);
         return openDialog({
             title,
             danger,
             wide,
             get confirm() {
-                return refused() ? "Check again" : confirm;
+                return label();
             },
-            opened: (form) => this.#edited(form),
-            waiting: () => !this.#shown && !this.#refusal,
+            opened: (form) => {
+                this.#form = form;
+                this.#replan();
+            },
+            waiting: () => this.#outdated,
             body: (update) => this.#body(update),
             submit: (values) => this.#submit(values),
         });
     }
 
-    /** @param {HTMLFormElement} form */
-    #edited(form) {
-        const invalid = form.querySelector(".plan-inputs :invalid:not(fieldset)");
-        if (!invalid) void this.#plan(new FormData(form));
-    }
+    #replan = () => {
+        if (this.#form?.querySelector(".plan-inputs :invalid:not(fieldset)")) this.#outdated = false;
+        else {
+            this.#outdated = true;
+            void this.#plan(new FormData(this.#form));
+        }
+        this.#update();
+    };
 
     /**
      * Runs a dry run. Its result is dropped if a newer one has started.
@@ -82,7 +94,7 @@ class PlanDialog {
         const finish = (record) => {
             if (this.#planning !== planning) return;
             record();
-            this.#planning = undefined;
+            [this.#planning, this.#outdated] = [undefined, false];
             this.#update();
         };
         /** @type {Promise<void>} */
@@ -91,11 +103,10 @@ class PlanDialog {
             (failure) => finish(() => (this.#refusal = failure)),
         );
         this.#planning = planning;
-        this.#update();
         return planning;
     }
 
-    /** What the user has before their eyes, in a form that can be compared. */
+    /** What the dialog shows, in a form that can be compared. */
     #outcome() {
         if (!this.#shown || this.#refusal) return undefined;
         const { outcome = (plan) => plan } = this.#options;
@@ -113,8 +124,9 @@ class PlanDialog {
             return await this.#options.submit(this.#shown.plan, values);
         } catch (failure) {
             await this.#plan(values);
-            const conflict = failure instanceof ApiError && failure.reason === "VERSION_CONFLICT";
-            if (!conflict) throw failure;
+            // After any other error, the write may have taken effect, and so have changed the result itself.
+            const refused = failure instanceof ApiError && !failure.temporary && failure.reason !== "INTERNAL";
+            if (!refused || (failure.reason !== "VERSION_CONFLICT" && this.#outcome() === seen)) throw failure;
             throw this.#refusal ? undefined : new Error(CHANGED, { cause: failure });
         }
     }
@@ -123,15 +135,14 @@ class PlanDialog {
     #body(update) {
         this.#update = update;
         const { inputs, body } = this.#options;
-        /** @param {Event} event */
-        const edited = (event) =>
-            this.#edited(/** @type {HTMLFormElement} */ (/** @type {Element} */ (event.target).closest("form")));
+
+        const refused = Boolean(this.#refusal);
         const loading = html`<p class="muted" role="status">Checking what this will do…</p>`;
         // A refused plan is hidden and not removed, so that its fields keep their text.
-        return html`${inputs ? html`<div class="stack plan-inputs" @input=${edited}>${inputs(update)}</div>` : nothing}
-            <div class="stack plan" ?hidden=${Boolean(this.#refusal)} aria-busy=${Boolean(this.#planning)}>
-                ${this.#shown ? body(this.#shown.plan, update) : loading}
-            </div>
+        return html`${inputs ? html`<div class="stack plan-inputs" @input=${this.#replan}>${inputs(update)}</div>` : nothing}
+            <fieldset class="stack plan" ?hidden=${refused} ?disabled=${refused} aria-busy=${this.#outdated}>
+                ${this.#shown ? body(this.#shown.plan, update, this.#replan) : loading}
+            </fieldset>
             ${errorNotice(this.#refusal)}`;
     }
 }

@@ -2,13 +2,16 @@ import { html, nothing } from "lit";
 import { call } from "../../core/api.js";
 import { count, person } from "../../core/format.js";
 import { Query } from "../../core/query.js";
-import { href } from "../../core/router.js";
+import { href, navigate } from "../../core/router.js";
 import { identity } from "../../core/session.js";
 import { View } from "../../core/view.js";
 import { openDialog } from "../../ui/dialog.js";
 import "../../ui/diff.js";
 import { errorNotice, facts, field, loaded, notice, pageHeader, time } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
+import { findDraft, saveDraft } from "../config/drafts.js";
+import { entryHref } from "../config/entry.js";
+import { findSubmitted } from "../config/submitted.js";
 import { stateBadge, stateName, summary, targetName, targetTitle } from "./request.js";
 
 /** @typedef {import("./request.js").ChangeRequest} ChangeRequest */
@@ -43,7 +46,7 @@ class RequestPage extends View {
 
     /** @param {ChangeRequest} request */
     #actions(request) {
-        if (request.closed_by) return undefined;
+        if (request.closed_by) return this.#reopening(request);
         const own = request.requester === identity.value?.principal;
         const reviewer = request.targets.every(({ group, name }) =>
             this.can("approve", "configuration", `${group}/${name}`),
@@ -51,6 +54,22 @@ class RequestPage extends View {
         const verb = own ? "Withdraw" : "Reject";
         return html`${own || reviewer ? html`<button class="danger" @click=${() => this.#decide(request, verb)}>${verb}</button>` : nothing}
         ${this.#shown.value?.cannot_approve ? nothing : html`<button class="primary" @click=${() => this.#decide(request, "Approve")}>Approve</button>`}`;
+    }
+
+    /** @param {ChangeRequest} request a closed one */
+    #reopening({ id, state, targets: [{ group, name }] }) {
+        const key = { group, name };
+        const draft = findSubmitted(this.namespace, key, id);
+        if (!draft || state === "STATE_APPROVED") return undefined;
+        const reopen = () => {
+            if (findDraft(this.namespace, key)) {
+                this.#failure = "You have another draft of this entry. Publish or discard it first.";
+                return this.requestUpdate();
+            }
+            saveDraft(this.namespace, key, draft);
+            navigate(entryHref(key, { tab: "edit" }));
+        };
+        return html`<button class="primary" @click=${reopen}>Reopen the edit</button>`;
     }
 
     /** @param {Api<"ReviewGetResponse">} shown */

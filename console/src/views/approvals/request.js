@@ -1,4 +1,5 @@
-// How a change request is named and marked.
+// How change requests are listed, named and marked.
+import { call } from "../../core/api.js";
 import { badge } from "../../ui/parts.js";
 
 /** @typedef {Api<"ChangeRequest">} ChangeRequest */
@@ -57,4 +58,20 @@ export function stateName({ state }) {
 /** @param {ChangeRequest} request */
 export function stateBadge(request) {
     return badge(STATES[request.state]?.[0] ?? "neutral", stateName(request));
+}
+
+/**
+ * The open and the stale requests that the user may see.
+ * @param {string} namespace
+ * @param {AbortSignal} [signal]
+ */
+export async function loadOpenRequests(namespace, signal) {
+    /** @type {ChangeRequest[]} */
+    const requests = [];
+    for (let more = true; more;) {
+        const page = await call("review/list", { namespace, before_id: requests.at(-1)?.id }, { signal });
+        requests.push(...page.requests);
+        more = page.more && page.requests.length > 0;
+    }
+    return requests;
 }

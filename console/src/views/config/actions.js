@@ -1,16 +1,17 @@
-// The dialogs that change an entry without the editor. Each names the version that it has shown to the user.
+// The dialogs that change an entry without the editor. Each write names the version that its dialog shows.
 import { html, nothing } from "lit";
 import { call } from "../../core/api.js";
 import { count } from "../../core/format.js";
-import { openDialog } from "../../ui/dialog.js";
-import { notice } from "../../ui/parts.js";
+import { field, notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
-import { hasReason, loadHead, loadVersion, pathOf, PROXY_GROUPS } from "./entry.js";
-import { attribution, contentDiff, reasonFields, ruleFields, ruleOf } from "./forms.js";
-import { confirmHarms } from "./protection.js";
-import { approvalNotice, Writer } from "./writer.js";
+import { loadHead, loadHistory, loadVersion, pathOf, PROXY_GROUPS } from "./entry.js";
+import { contentDiff, describeRule, detailsDiff, ruleFields, ruleOf } from "./forms.js";
+import { labelLines, labelProblem, parseLabels } from "./labels.js";
+import { confirmWrite } from "./writer.js";
 
 /** @typedef {{namespace: string, key: import("./entry.js").Key}} Target */
+
+const USERS_SHOWN = 10;
 
 /**
  * @param {Target} target
@@ -19,89 +20,113 @@ import { approvalNotice, Writer } from "./writer.js";
 export async function rollBack(target, version) {
     const { namespace, key } = target;
     const old = await loadVersion(namespace, key, version);
-    let head = await loadHead(namespace, key);
-    const approval = await approvalNotice(target);
-    const restore = head.version === "0";
-    return openDialog({
+    const restore = (await loadHead(namespace, key)).version === "0";
+    const written = await confirmWrite({
+        target,
         title: restore ? `Restore version ${version}?` : `Roll back to version ${version}?`,
-        wide: true,
         confirm: restore ? "Restore" : "Roll back",
-        body: () =>
-            html`<p>
-                    Version ${version} of <strong>${pathOf(key)}</strong> is published again as a new version, and all
-                    subscribers receive it.
-                </p>
-                ${contentDiff(head.version === "0" ? `Version ${version}` : `Changes to version ${head.version}`, head, old, head.version === "0")}
-                ${approval} ${reasonFields()}`,
-        submit: async (values) => {
-            try {
-                const request = {
-                    ...target,
-                    to_version: version,
-                    expected_version: head.newest,
-                    ...attribution(values),
-                };
-                const published = await new Writer().send("config/rollback", request);
-                if (!published) return true;
-                const [outcome] = published.outcomes;
-                toast(
-                    outcome.changed
-                        ? `Published version ${version} again as version ${outcome.version}.`
-                        : "The entry already has this content.",
-                );
-                return true;
-            } catch (failure) {
-                if (!hasReason(failure, "VERSION_CONFLICT")) throw failure;
-                head = await loadHead(namespace, key);
-                throw new Error(
-                    "Nothing was published, because the entry has just changed. Review the new diff, and try again.",
-                    { cause: failure },
-                );
-            }
+        prepare: async () => {
+            const head = await loadHead(namespace, key);
+            const absent = head.version === "0";
+            return {
+                write: {
+                    method: "config/rollback",
+                    request: { key, to_version: version, expected_version: head.newest },
+                },
+                basis: head.version,
+                show: () =>
+                    html`<p>
+                            Version ${version} of <strong>${pathOf(key)}</strong> is published again as a new version,
+                            and all subscribers receive it.
+                        </p>
+                        ${contentDiff(absent ? `Version ${version}` : `Changes to version ${head.version}`, head, old, absent)}`,
+            };
         },
     });
+    if (written?.changed) toast(`Published version ${version} again as version ${written.version}.`);
+    return written;
 }
 
 /**
+ * Changes the description and the labels of a secret, whose content the user need not see.
  * @param {Target} target
- * @param {string} version the newest version
  */
-export async function deleteEntry(target, version) {
-    const [{ receipts }, references] = await Promise.all([call("config/receipts", target), referenceWarning(target)]);
-    const approval = await approvalNotice(target);
-    const affected = PROXY_GROUPS.includes(target.key.group)
-        ? "Proxies and clients stop applying it at once, which can interrupt traffic."
-        : `It has ${count(receipts.length, "subscriber")} with an id. Every subscriber loses its values at once.`;
-    return openDialog({
-        title: `Delete ${pathOf(target.key)}?`,
-        confirm: "Delete",
-        danger: true,
-        body: () =>
-            html`<p>${affected}</p>
-                ${references}
-                <p class="muted">The history stays, so you can restore a version later.</p>
-                ${approval} ${reasonFields()}`,
-        submit: async (values) => {
-            const deletions = [{ key: target.key, expected_version: version }];
-            const request = { namespace: target.namespace, deletions, ...attribution(values) };
-            if (await new Writer().send("config/delete", request)) toast(`Deleted ${pathOf(target.key)}.`);
-            return true;
+export async function editDetails(target) {
+    const { namespace, key } = target;
+    const opened = await loadHead(namespace, key);
+    const written = await confirmWrite({
+        target,
+        title: `Description and labels of ${pathOf(key)}`,
+        confirm: "Publish",
+        inputs: () =>
+            html`${field("Description", html`<textarea name="description" rows="2" .defaultValue=${opened.description}></textarea>`)}
+            ${field("Labels", html`<textarea name="labels" rows="2" spellcheck="false" placeholder="One name=value on each line" .defaultValue=${labelLines(opened.labels).join("\n")}></textarea>`)}`,
+        prepare: async (values) => {
+            const { newest, description, labels } = await loadHead(namespace, key);
+            const problem = labelProblem(String(values.get("labels")));
+            if (problem) throw new Error(problem);
+            const details = {
+                description: String(values.get("description")),
+                labels: parseLabels(String(values.get("labels"))),
+            };
+            const shown = { text: "", format: opened.format };
+            return {
+                write: {
+                    method: "config/rollback",
+                    request: { key, to_version: newest, expected_version: newest, details },
+                },
+                basis: newest,
+                show: () =>
+                    html`<p>The secret content of version ${newest} stays as it is.</p>
+                        ${detailsDiff({ ...shown, description, labels }, { ...shown, ...details })}`,
+            };
         },
     });
+    if (written?.changed) toast(`Published version ${written.version}.`);
+    return written;
+}
+
+/** @param {Target} target */
+export async function deleteEntry(target) {
+    const { key } = target;
+    const written = await confirmWrite({
+        target,
+        title: `Delete ${pathOf(key)}?`,
+        confirm: "Delete",
+        danger: true,
+        prepare: async () => {
+            const [{ newest_version: version }, { receipts }, users] = await Promise.all([
+                loadHistory({ ...target, limit: 1 }),
+                call("config/receipts", target),
+                usersOf(target),
+            ]);
+            const affected = PROXY_GROUPS.includes(key.group)
+                ? "Proxies and clients stop applying it at once, which can interrupt traffic."
+                : `It has ${count(receipts.length, "subscriber")} with an id. Every subscriber loses its values at once.`;
+            return {
+                write: { method: "config/delete", request: { deletions: [{ key, expected_version: version }] } },
+                basis: [version, users],
+                show: () =>
+                    html`<p>The entry is at version ${version}. ${affected}</p>
+                        ${users ? notice("warning", `This entry is used by ${users}.`) : nothing}
+                        <p class="muted">The history stays, so you can restore a version later.</p>`,
+            };
+        },
+    });
+    if (written?.changed) toast(`Deleted ${pathOf(key)}.`);
+    return written;
 }
 
 /**
  * Names the entries that use an entry.
  * @param {Target} target
  */
-async function referenceWarning(target) {
+async function usersOf(target) {
     const { used_by: users, hidden_users: hidden } = await call("config/references", target);
-    const names = users.slice(0, 10).map((user) => pathOf(user.key));
-    if (users.length > 10) names.push("others");
+    const names = users.slice(0, USERS_SHOWN).map((user) => pathOf(user.key));
+    if (users.length > USERS_SHOWN) names.push("others");
     if (hidden) names.push(`${count(hidden, "entry", "entries")} that you may not read`);
-    return names.length
-        ? notice("warning", `This entry is used by ${names.join(", ")}. Reads that need it will fail.`)
-        : nothing;
+    return names.join(", ");
 }
 
 /**
@@ -111,39 +136,36 @@ async function referenceWarning(target) {
  * @param {boolean} promote
  */
 export async function endCanary(target, canary, promote) {
+    const { namespace, key } = target;
     const { version, newest_version: newest } = canary;
-    const [stable, tested] = await Promise.all(
-        [newest, version].map((number) => loadVersion(target.namespace, target.key, number)),
-    );
-    const { receipts, rejected_by: rejected } = await call("config/receipts", target);
-    const approval = promote ? await approvalNotice(target, true) : nothing;
-    const selected = receipts.filter((receipt) => receipt.meant_version === version);
-    const failing = selected.filter((receipt) => receipt.failure).map((receipt) => receipt.instance?.id);
-    const failed = new Set([...failing, ...rejected]).size;
-    const effect = promote
-        ? `Version ${version} goes to all subscribers, including ${receipts.length - selected.length} outside the canary release.`
-        : `The canary release ends for ${count(selected.length, "subscriber")}. ${newest === "0" ? "The entry has no other version, so it disappears." : `Version ${newest} applies again.`}`;
+    const [stable, tested] = await Promise.all([newest, version].map((number) => loadVersion(namespace, key, number)));
     const [before, after] = promote ? [stable, tested] : [tested, stable];
-    return openDialog({
+    const written = await confirmWrite({
+        target,
         title: promote ? `Promote version ${version}?` : `Abort the canary release of version ${version}?`,
-        wide: true,
         confirm: promote ? "Promote" : "Abort release",
         danger: !promote,
-        body: () =>
-            html`<p>
-                    ${PROXY_GROUPS.includes(target.key.group) ? `All proxies and clients will apply version ${after.version}.` : effect}
-                </p>
-                ${promote && failed ? notice("warning", `${count(failed, "subscriber")} could not apply this version.`) : nothing}
-                ${contentDiff("Changes", before, after, newest === "0")} ${approval} ${reasonFields()}`,
-        submit: async (values) => {
-            const request = { ...target, expected_version: version, ...attribution(values) };
-            if (!promote) {
-                await confirmHarms((allow) => call("config/abort-gray", { ...request, allow }));
-                toast("Aborted the canary release.");
-            } else if (await new Writer().send("config/promote-gray", request)) toast(`Promoted version ${version}.`);
-            return true;
+        prepare: async () => {
+            const { receipts } = await call("config/receipts", target);
+            const selected = receipts.filter((receipt) => receipt.meant_version === version).length;
+            const effect = PROXY_GROUPS.includes(key.group)
+                ? `All proxies and clients will apply version ${after.version}.`
+                : promote
+                  ? `Version ${version} goes to all subscribers, including ${receipts.length - selected} outside the canary release.`
+                  : `The canary release ends for ${count(selected, "subscriber")}. ${newest === "0" ? "The entry has no other version, so it disappears." : `Version ${newest} applies again.`}`;
+            return {
+                write: {
+                    method: promote ? "config/promote-gray" : "config/abort-gray",
+                    request: { key, expected_version: version },
+                },
+                show: () =>
+                    html`<p>${effect}</p>
+                        ${contentDiff("Changes", before, after, newest === "0")}`,
+            };
         },
     });
+    if (written?.changed) toast(promote ? `Promoted version ${version}.` : "Aborted the canary release.");
+    return written;
 }
 
 /**
@@ -151,21 +173,24 @@ export async function endCanary(target, canary, promote) {
  * @param {Api<"ConfigGray">} canary
  */
 export async function changeRule(target, canary) {
-    const approval = await approvalNotice(target, true);
-    return openDialog({
+    const written = await confirmWrite({
+        target,
         title: `Change who gets version ${canary.version}`,
-        wide: true,
         confirm: "Change rule",
-        body: () => html`${ruleFields(canary.rule)} ${approval} ${reasonFields()}`,
-        submit: async (values) => {
-            const request = {
-                ...target,
-                rule: ruleOf(values),
-                expected_gray_version: canary.version,
-                ...attribution(values),
+        inputs: () => ruleFields(canary.rule),
+        prepare: async (values) => {
+            const request = { key: target.key, rule: ruleOf(values), expected_gray_version: canary.version };
+            const current = describeRule((await loadHistory({ ...target, limit: 1 })).gray?.rule);
+            return {
+                write: { method: "config/start-gray", request },
+                basis: current,
+                show: () =>
+                    html`<p>
+                        This replaces the rule ${current.map((part) => html`<span class="tag">${part}</span> `)}
+                    </p>`,
             };
-            if (await new Writer().send("config/start-gray", request)) toast("Changed the rule.");
-            return true;
         },
     });
+    if (written?.changed) toast("Changed the rule.");
+    return written;
 }

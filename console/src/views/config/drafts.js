@@ -11,15 +11,10 @@ import { pathOf } from "./entry.js";
  * @typedef {{base: import("./entry.js").Head, content: import("./entry.js").Content, conflicts?: string[]}} Draft
  */
 
-// Earlier versions also had the user in the key. A tab that is reloaded after an upgrade keeps its drafts.
-for (const id of storedDraftKeys()) {
-    const draft = sessionStorage.getItem(id) ?? "";
-    sessionStorage.removeItem(id);
-    sessionStorage.setItem(id.replace(/\[".*",(?="[^"]*"\] )/, "["), draft);
-}
-
 /** @type {Map<string, Draft>} */
-const drafts = new Map(storedDraftKeys().map((id) => [id, JSON.parse(sessionStorage.getItem(id) ?? "")]));
+const drafts = new Map(
+    storedDraftKeys(`${DRAFT_PREFIX}[`).map((id) => [id, JSON.parse(sessionStorage.getItem(id) ?? "")]),
+);
 trackDrafts(drafts);
 
 // The draft of a secret may hold revealed content, so it never passes to the next user of the tab.

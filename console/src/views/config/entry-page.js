@@ -1,9 +1,11 @@
 import { html, nothing } from "lit";
+import { person } from "../../core/format.js";
 import { Query } from "../../core/query.js";
 import { href } from "../../core/router.js";
 import { icon } from "../../ui/icons.js";
 import { badge, empty, errorNotice, loaded, notice, pageHeader, tabs } from "../../ui/parts.js";
-import { deleteEntry } from "./actions.js";
+import { loadOpenRequests, summary, targetName } from "../approvals/request.js";
+import { deleteEntry, editDetails } from "./actions.js";
 import "./content-tab.js";
 import { findDraft } from "./drafts.js";
 import { EntryPart } from "./entry-part.js";
@@ -29,9 +31,11 @@ class EntryPage extends EntryPart {
         { everyMs: 5000 },
     );
 
+    #requests = new Query(this, () => this.namespace, loadOpenRequests, { everyMs: 10_000 });
+
     /** @param {import("lit").PropertyValues} changed */
     updated(changed) {
-        if (changed.get("changes") !== undefined) this.#history.refresh();
+        if (changed.get("changes") !== undefined) for (const query of [this.#history, this.#requests]) query.refresh();
     }
 
     render() {
@@ -42,18 +46,35 @@ class EntryPage extends EntryPart {
             { label: group, href: href("config", { q: `${group}/` }) },
         ];
         return html`${pageHeader({ title: name, trail, badges: history && badges(history), actions: history?.versions.length ? this.#actions(history) : nothing })}
-        ${errorNotice(this.failure)}
+        ${errorNotice(this.failure)} ${this.#openRequests()}
         ${loaded(this.#history, (value) => (value.versions.length ? this.#tabs(value) : this.#missing()))}`;
     }
 
     /** @param {History} history */
-    #actions({ newest_version: newest, gray }) {
+    #actions({ newest_version: newest, gray, versions }) {
         const { group, name } = this.key;
         const service = group === "store.traffic" && this.can("read", "services", name);
-        const remove = this.handler(() => deleteEntry(this.target, newest));
+        const remove = this.handler(() => deleteEntry(this.target));
+        const details = html`<button @click=${this.handler(() => editDetails(this.target))}>
+            Description and labels
+        </button>`;
         return html`${service ? html`<a class="button" href=${href("services", { service: name })}>Open service</a>` : nothing}
         ${this.writable && newest !== "0" && !gray ? html`<button class="danger" @click=${remove}>${icon("trash")}Delete</button>` : nothing}
+        ${this.writable && newest !== "0" && !gray && versions[0].secret ? details : nothing}
         ${this.writable ? html`<a class="button primary" href=${entryHref(this.key, { tab: "edit" })}>${icon("edit")}Edit</a>` : nothing}`;
+    }
+
+    #openRequests() {
+        return this.#requests.value
+            ?.filter(({ targets }) => targets.some((target) => targetName(target) === this.path))
+            .map((request) =>
+                notice(
+                    "info",
+                    html`<a href=${href("approvals", { request: request.id })}>Request ${request.id}</a> by
+                        <bdi>${person(request.requester, request.requester_name)}</bdi>
+                        ${request.state === "STATE_STALE" ? "is stale" : "awaits approval"}: ${summary(request)}.`,
+                ),
+            );
     }
 
     #missing() {

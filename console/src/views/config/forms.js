@@ -76,7 +76,7 @@ export function autoAbortField() {
 export function ruleOf(values) {
     /** @param {string} name */
     const lines = (name) =>
-        String(values.get(name))
+        String(values.get(name) ?? "")
             .split("\n")
             .map((line) => line.trim())
             .filter(Boolean);
@@ -117,14 +117,6 @@ export function describeRule(rule) {
  * @param {boolean} [textOnly] for a content that does not exist, and so has no details
  */
 export function contentDiff(label, before, after, textOnly = false) {
-    const [was, is] = [before, after].map(({ format, description, labels }) =>
-        [
-            `Format: ${FORMATS[format]}`,
-            `Description: ${description}`,
-            ...labelLines(labels).map((line) => `Label: ${line}`),
-            "",
-        ].join("\n"),
-    );
     /** @param {string[]} texts */
     const diff = ([from, to]) => html`<store-diff label=${label} .from=${from} .to=${to}></store-diff>`;
     const hidden = html`<store-secret
@@ -137,6 +129,25 @@ export function contentDiff(label, before, after, textOnly = false) {
     return html`<div class="stack tight">
         ${after.secret && !before.secret && !textOnly ? notice("warning", becomesSecret) : nothing}
         ${before.withheld || after.withheld ? hidden : diff([before.text, after.text])}
-        ${was === is || textOnly ? nothing : html`<store-diff label="Format, description and labels" .from=${was} .to=${is}></store-diff>`}
+        ${textOnly ? nothing : detailsDiff(before, after)}
     </div>`;
+}
+
+/**
+ * The diff of the format, the description and the labels, if they differ.
+ * @param {import("./entry.js").Content} before
+ * @param {import("./entry.js").Content} after
+ */
+export function detailsDiff(before, after) {
+    const [was, is] = [before, after].map(({ format, description, labels }) =>
+        [
+            `Format: ${FORMATS[format]}`,
+            `Description: ${description}`,
+            ...labelLines(labels).map((line) => `Label: ${line}`),
+            "",
+        ].join("\n"),
+    );
+    return was === is
+        ? nothing
+        : html`<store-diff label="Format, description and labels" .from=${was} .to=${is}></store-diff>`;
 }

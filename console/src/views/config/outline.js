@@ -19,6 +19,8 @@ const DOCUMENT = /^[#!]?---(?:\s|$)/;
 const SECTION = /^\s*\[\[?([^[\],]+)\]\]?\s*(?:[#;]|$)/;
 const ITEM = /^\s*-(?:\s|$)/;
 const KEY = /^(?:"([^"]*)"|'([^']*)'|([^\s"'<{[:=]+))\s*[:=]/;
+/** In a .env file, `export N=1` and `N=1` set the same variable. */
+const EXPORT = /^export\s+(?=\w)/;
 const PROPERTY = /^(?:\\.|[^\s:=\\])*/;
 /** The rest of a key from its list index on, as in `hosts[0].port` and `hosts.0.port`. A position is no identity. */
 const INDEX = /(?:\[|^|[._])\d+(?:[\]._].*|$)/;
@@ -122,7 +124,7 @@ function setting(lines, format, alone) {
     const first = lines[0].trim();
     if (format === "properties") return { lines, name: PROPERTY.exec(first)?.[0].replace(INDEX, "") };
     if (format === "json" && alone && (first === "{" || first === "[")) return { lines, name: first, header: 1 };
-    const key = KEY.exec(first)?.slice(1).join("").replace(INDEX, "");
+    const key = KEY.exec(first.replace(EXPORT, ""))?.slice(1).join("").replace(INDEX, "");
     const name = key ?? (lines.find((line) => /[\p{L}\d]/u.test(line)) ?? first).trim().replace(/,$/, "");
     return { lines, name, header: HEADER.test(first) ? 1 : undefined, item: key === undefined && !HEADER.test(first) };
 }

@@ -1,18 +1,17 @@
 // The review before a publication: the diff, the reason, the audience, and the merge with a concurrent change.
 import { html, nothing } from "lit";
-import { call } from "../../core/api.js";
 import { toBase64 } from "../../core/bytes.js";
 import { count } from "../../core/format.js";
 import { route } from "../../core/router.js";
-import { openDialog } from "../../ui/dialog.js";
 import { revealed } from "../../ui/diff.js";
 import { notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
 import { findConflicts, firstMarker, resolveConflict } from "./conflicts.js";
-import { ABSENT, hasReason, headOf, loadHead, pathOf, sameContent, template, typeOf } from "./entry.js";
-import { attribution, autoAbortField, contentDiff, reasonFields, ruleFields, ruleOf } from "./forms.js";
+import { ABSENT, headOf, loadHead, pathOf, template, typeOf } from "./entry.js";
+import { autoAbortField, contentDiff, ruleFields, ruleOf } from "./forms.js";
 import { fieldConflicts, rebase, resolveField } from "./rebase.js";
-import { approvalNotice, Writer } from "./writer.js";
+import { keepSubmitted } from "./submitted.js";
+import { confirmWrite } from "./writer.js";
 
 /** @typedef {import("./drafts.js").Draft} Draft */
 /** @typedef {import("./entry.js").Key} Key */
@@ -25,9 +24,6 @@ import { approvalNotice, Writer } from "./writer.js";
 
 /** The dialog offers a choice for this many conflicts at a time. */
 const CONFLICTS_SHOWN = 10;
-
-/** The dialog opens after this long even if the node has not responded. */
-const FIRST_READ_MS = 5000;
 
 /**
  * Shows the diff of a new text, asks for a reason, and publishes it in the current namespace.
@@ -59,12 +55,9 @@ class Review {
     #draft;
     #options;
     #startCanary = false;
-    #update = () => {};
-    /**
-     * The node's warnings about the readers that lose access, because the entry becomes secret.
-     * @type {string[]}
-     */
-    #lostAccess = [];
+    #replan = () => {};
+    /** The latest read of the entry. Reads take turns, so that the draft never moves back to an older version. */
+    #reading = Promise.resolve();
     /**
      * The draft as it was before the last merge.
      * @type {Draft | undefined}
@@ -83,48 +76,44 @@ class Review {
     }
 
     async open() {
-        const rule = approvalNotice({ namespace: this.#namespace, key: this.#key });
-        // If this read fails, the compare-and-set of the write still detects a concurrent change.
-        await this.#rebase(AbortSignal.timeout(FIRST_READ_MS)).catch(() => undefined);
-        const approval = await rule;
-        this.#lostAccess = await this.#findLostAccess();
-        const confirm = () =>
-            this.#draft.base.canary ? "Update canary release" : this.#startCanary ? "Start canary release" : "Publish";
-        return openDialog({
-            title: `Publish ${pathOf(this.#key)}`,
-            wide: true,
-            get confirm() {
-                return confirm();
+        const [namespace, key] = [this.#namespace, this.#key];
+        const toCanary = () => this.#draft.base.canary || this.#startCanary;
+        const written = await confirmWrite({
+            ...this.#options,
+            target: { namespace, key },
+            title: `Publish ${pathOf(key)}`,
+            confirm: () =>
+                this.#draft.base.canary
+                    ? "Update canary release"
+                    : this.#startCanary
+                      ? "Start canary release"
+                      : "Publish",
+            inputs: (update) => this.#audience(update),
+            prepare: async (values) => {
+                await (this.#reading = this.#reading.catch(() => {}).then(() => this.#rebase()));
+                return {
+                    write: this.#write(values),
+                    basis: this.#draft.base.version,
+                    show: (replan) => this.#body(replan),
+                };
             },
-            body: (update) => {
-                this.#update = update;
-                return html`${this.#body()} ${approval}`;
-            },
-            submit: (values) => this.#submit(values),
         });
+        if (!written) return undefined;
+        const { request, changed, version = this.#draft.base.version } = written;
+        if (request) keepSubmitted(namespace, key, { request, draft: this.#draft });
+        else if (toCanary()) toast(`Version ${version} is now the canary version.`);
+        else
+            toast(
+                changed
+                    ? `Published version ${version}.`
+                    : `Version ${version} already has this content, so your reason was not recorded.`,
+            );
+        return { version, canary: toCanary() && !request, requested: Boolean(request) };
     }
 
-    async #findLostAccess() {
-        const { base, content } = this.#draft;
-        // Creating an entry makes it secret if it was secret when it was deleted.
-        if (base.secret || (!content.secret && base.version !== "0")) return [];
-        const { format, text, secret } = content;
-        const drafts = [{ key: this.#key, type: typeOf(format), content: toBase64(text), secret }];
-        try {
-            const request = { namespace: this.#namespace, drafts, dry_run: true, allow: ["lost-readers"] };
-            const { warnings } = await call("config/publish", request, { signal: AbortSignal.timeout(FIRST_READ_MS) });
-            return warnings.filter((warning) => / becomes secret(,| again)/.test(warning));
-        } catch {
-            return secret ? ["Readers without the permission to reveal lose access. The node has not named them."] : [];
-        }
-    }
-
-    /**
-     * Moves the draft onto the entry's current version, and merges the changes made since its base.
-     * @param {AbortSignal} [signal]
-     */
-    async #rebase(signal) {
-        const head = await loadHead(this.#namespace, this.#key, signal);
+    /** Moves the draft onto the entry's current version, and merges the changes made since its base. */
+    async #rebase() {
+        const head = await loadHead(this.#namespace, this.#key);
         if (head.version !== this.#draft.base.version) this.#unmerged = this.#draft;
         this.#setDraft(rebase(this.#draft, head));
     }
@@ -135,16 +124,24 @@ class Review {
         if (this.#becomesSecret) this.#startCanary = false;
         // A secret is replaced, not merged. The editor keeps its old base, so that every review names the version that is lost.
         if (!(this.#unmerged && draft.base.withheld)) this.#options.onChange?.(draft);
-        this.#update();
     }
 
-    /** @param {FormData} values */
-    async #submit(values) {
+    /** @param {Draft} draft */
+    #resolve(draft) {
+        this.#setDraft(draft);
+        this.#replan();
+    }
+
+    /**
+     * @param {FormData} values
+     * @returns {import("./writer.js").Write | Error}
+     */
+    #write(values) {
         const { base, content } = this.#draft;
         const marker = firstMarker(content.text);
-        if (marker) throw new Error(`Resolve the conflict at line ${marker} first, here or in the editor.`);
+        if (marker) return new Error(`Resolve the conflict at line ${marker} first, here or in the editor.`);
         const [open] = fieldConflicts(this.#draft);
-        if (open) throw new Error(`Resolve the conflict in the ${open.field} first.`);
+        if (open) return new Error(`Resolve the conflict in the ${open.field} first.`);
         const { description, labels } = content;
         const draft = {
             key: this.#key,
@@ -155,45 +152,26 @@ class Review {
             secret: content.secret,
             expected_version: base.newest,
         };
-        // The dialog has already named the readers.
-        const allow = this.#lostAccess.length ? ["lost-readers"] : [];
-        const request = { namespace: this.#namespace, allow, ...attribution(values) };
+        if (base.canary)
+            return { method: "config/start-gray", request: { draft, expected_gray_version: base.version } };
+        if (!this.#startCanary) return { method: "config/publish", request: { drafts: [draft] } };
         try {
-            if (base.canary || this.#startCanary) {
-                const rule = base.canary ? undefined : ruleOf(values);
-                const started = await new Writer().send("config/start-gray", {
-                    ...request,
-                    draft,
-                    rule,
-                    auto_abort: base.canary ? undefined : Number(values.get("auto_abort")),
-                    rejections_from: String(values.get("rejections_from") ?? "").match(/[^\s,]+/g) ?? [],
-                    expected_gray_version: base.canary ? base.version : "0",
-                });
-                if (!started) return { version: base.version, canary: false, requested: true };
-                const { version } = started;
-                toast(`Version ${version} is now the canary version.`);
-                return { version, canary: true };
-            }
-            const published = await new Writer().send("config/publish", { ...request, drafts: [draft] });
-            if (!published) return { version: base.version, canary: false, requested: true };
-            const [{ version, changed }] = published.outcomes;
-            toast(
-                changed
-                    ? `Published version ${version}.`
-                    : `Version ${version} already has this content, so your reason was not recorded.`,
-            );
-            return { version, canary: false };
-        } catch (failure) {
-            if (!hasReason(failure, "VERSION_CONFLICT") && !hasReason(failure, "GRAY_ACTIVE")) throw failure;
-            await this.#rebase();
-            throw new Error(
-                "Nothing was published, because the entry has just changed. Review the changes above, and publish again.",
-                { cause: failure },
-            );
+            const request = {
+                draft,
+                rule: ruleOf(values),
+                auto_abort: Number(values.get("auto_abort")),
+                rejections_from: String(values.get("rejections_from") ?? "").match(/[^\s,]+/g) ?? [],
+                expected_gray_version: "0",
+            };
+            return { method: "config/start-gray", request };
+        } catch (incomplete) {
+            return /** @type {Error} */ (incomplete);
         }
     }
 
-    #body() {
+    /** @param {() => void} replan */
+    #body(replan) {
+        this.#replan = replan;
         const { base, content } = this.#draft;
         const conflicts = findConflicts(content.text);
         const fields = fieldConflicts(this.#draft);
@@ -203,11 +181,7 @@ class Review {
             ${conflicts.length ? conflicts.slice(0, CONFLICTS_SHOWN).map((conflict) => this.#conflict(conflict)) : contentDiff(label, base, content, base.version === "0")}
             <p class="muted">
                 ${content.secret ? "The content is stored as a secret." : "The content is stored in plain text, not as a secret."}
-            </p>
-            ${this.#lostAccess.map((warning) => notice("warning", warning))}
-            ${base.text.trim() && !content.text.trim() ? notice("warning", "The new content is empty, so subscribers will lose all values.") : nothing}
-            ${base.version !== "0" && sameContent(base, content) ? notice("info", `Version ${base.version} already has this content.`) : nothing}
-            ${reasonFields(this.#options.reason, this.#options.onReason)} ${this.#audience()}`;
+            </p>`;
     }
 
     /** @param {number} conflicts */
@@ -239,7 +213,7 @@ class Review {
         const { content } = this.#draft;
         const sides = { mine: conflict.mine || undefined, theirs: conflict.theirs || undefined };
         return conflictCard(`Conflict at line ${conflict.line}`, sides, ["mine", "theirs", "both"], (kept) =>
-            this.#setDraft({
+            this.#resolve({
                 ...this.#draft,
                 content: { ...content, text: resolveConflict(content.text, conflict, kept) },
             }),
@@ -249,7 +223,7 @@ class Review {
     /** @param {ReturnType<typeof fieldConflicts>[number]} conflict */
     #fieldConflict(conflict) {
         return conflictCard(`Conflict in the ${conflict.field}`, conflict, ["mine", "theirs"], (kept) =>
-            this.#setDraft(resolveField(this.#draft, conflict.field, conflict[kept])),
+            this.#resolve(resolveField(this.#draft, conflict.field, conflict[kept])),
         );
     }
 
@@ -259,7 +233,8 @@ class Review {
         return base.newest !== "0" && content.secret && !base.secret;
     }
 
-    #audience() {
+    /** @param {() => void} update */
+    #audience(update) {
         const { base } = this.#draft;
         if (this.#becomesSecret)
             return base.canary
@@ -274,14 +249,14 @@ class Review {
         const option = (label, canary) => {
             const select = () => {
                 this.#startCanary = canary;
-                this.#update();
+                update();
             };
             return html`<label class="check"
                 ><input
                     type="radio"
                     name="audience"
                     .checked=${this.#startCanary === canary}
-                    @change=${select}
+                    @input=${select}
                 />${label}</label
             >`;
         };

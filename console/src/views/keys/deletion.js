@@ -3,8 +3,8 @@ import { html, nothing } from "lit";
 import { ApiError, call } from "../../core/api.js";
 import { HISTORY } from "../../core/cluster.js";
 import { count, duration, number } from "../../core/format.js";
-import { openDialog } from "../../ui/dialog.js";
-import { errorNotice, notice } from "../../ui/parts.js";
+import { notice } from "../../ui/parts.js";
+import { confirmPlan } from "../../ui/plan-dialog.js";
 import { toast } from "../../ui/toast.js";
 import {
     COMPANION,
@@ -79,58 +79,72 @@ export function keySample(keys, total) {
  * @returns {Promise<boolean | undefined>} true if the key was deleted
  */
 export function deleteKey(namespace, key, shown) {
-    let seen = shown;
-    return openDialog({
+    let changed = false;
+    const force = html`<label class="check"
+        ><input type="checkbox" name="force" />Delete it even if it changes again</label
+    >`;
+    return confirmPlan({
         title: "Delete this key?",
         danger: true,
         confirm: "Delete key",
-        body: () =>
+        inputs: () => (changed ? force : nothing),
+        plan: async (values) => {
+            const seen = await loadKey(namespace, key);
+            if (!seen.entry) throw new Error("This key has already been deleted.");
+            changed ||= seen.entry.mod_revision !== shown.entry?.mod_revision;
+            return { ...seen, entry: seen.entry, forced: values.has("force") };
+        },
+        // Acquiring a lock writes the key too, so this also detects a new holder.
+        outcome: ({ entry, forced }) => forced || entry.mod_revision,
+        body: ({ entry, lock }) =>
             html`<p>This deletes ${keyName(key)} from the namespace <strong>${namespace}</strong>, and no other key.</p>
-                ${lockWarning(seen.lock ? [seen.lock] : [])}
-                ${seen === shown ? nothing : html`${valueDiff("The change", shown.entry?.value ?? "", seen.entry?.value ?? "")}<label class="check"><input type="checkbox" name="force" />Delete it even if it changes again</label>`}
+                ${lockWarning(lock ? [lock] : [])}
+                ${changed ? valueDiff(`The change by ${author(entry)}`, shown.entry?.value ?? "", entry.value) : nothing}
                 <p class="muted">You can restore it ${retention()}.</p>`,
-        submit: async (values) => {
-            // Acquiring a lock writes the key too, so this also detects a new holder.
-            const compares = values.has("force")
-                ? []
-                : [{ keys: { key: btoa(key) }, mod_revision: seen.entry?.mod_revision ?? "0" }];
-            const then = [key, ...companionsToDelete(key, Boolean(seen.session) || values.has("force"))].map(
-                (name) => ({ delete: { keys: { key: btoa(name) } } }),
-            );
-            if (!(await call("kv/txn", { namespace, txn: { compares, then } })).result?.succeeded) {
-                seen = await loadKey(namespace, key);
-                if (seen.entry)
-                    throw new Error(`Nothing was deleted, because ${author(seen.entry)} has just written this key.`);
-            }
+        submit: async ({ entry, session, forced }) => {
+            const compares = forced ? [] : [{ keys: { key: btoa(key) }, mod_revision: entry.mod_revision }];
+            const then = [key, ...companionsToDelete(key, Boolean(session) || forced)].map((name) => ({
+                delete: { keys: { key: btoa(name) } },
+            }));
+            if (!(await call("kv/txn", { namespace, txn: { compares, then } })).result?.succeeded) throw conflict();
             toast(`Deleted ${shortKey(key)}.`);
             return true;
         },
     });
 }
 
+function conflict() {
+    return new ApiError({ code: "ABORTED", reason: "VERSION_CONFLICT", message: "A key has just been written." });
+}
+
 /**
- * Counts the keys of a prefix, and deletes them after a confirmation. If keys were written after the count, it asks once
- * more. The second confirmation includes new keys, so that a prefix with a steady writer can be deleted at all.
+ * Counts the keys of a prefix, and deletes them after a confirmation. If keys were written after the count, it asks
+ * again. The user can then include new keys, so that a prefix with a steady writer can be deleted at all.
  * @param {string} namespace
  * @param {string} prefix
  * @returns {Promise<boolean | undefined>} true if the keys were deleted
  */
-export async function deletePrefix(namespace, prefix) {
-    /** @type {Awaited<ReturnType<typeof survey>>} */
-    let seen;
-    try {
-        seen = await survey(namespace, prefix);
-    } catch (failure) {
-        return openDialog({ title: "The keys could not be counted", body: () => errorNotice(failure) });
-    }
-    let guarded = true;
+export function deletePrefix(namespace, prefix) {
+    /** @type {number | undefined} */
+    let first;
+    let changed = false;
+    const force = html`<label class="check"
+        ><input type="checkbox" name="force" />Also delete the keys that are written meanwhile</label
+    >`;
     let progress = "";
     let redraw = () => {};
-    return openDialog({
+    return confirmPlan({
         title: "Delete all keys with this prefix?",
         danger: true,
         confirm: "Delete keys",
-        body: (update) => {
+        inputs: () => (changed ? force : nothing),
+        plan: async (values) => {
+            const seen = await survey(namespace, prefix);
+            changed ||= (first ??= seen.written) !== seen.written;
+            return { ...seen, forced: values.has("force") };
+        },
+        outcome: ({ total, written, forced }) => forced || [total, written],
+        body: (seen, update) => {
             redraw = update;
             return html`<p>
                     This deletes <strong>${count(seen.total, "key")}</strong> under ${keyName(prefix)} from the
@@ -142,18 +156,13 @@ export async function deletePrefix(namespace, prefix) {
                     ${progress || `Deleted keys can be restored only one by one, ${retention()}.`}
                 </p>`;
         },
-        submit: async () => {
-            const deleted = await deleteAll(namespace, prefix, guarded ? seen.revision : undefined, (done) => {
+        submit: async (seen) => {
+            const deleted = await deleteAll(namespace, prefix, seen.forced ? undefined : seen.revision, (done) => {
                 progress = `Too many for one transaction, so they are deleted in batches: ${number(done)} so far.`;
                 redraw();
             });
-            if (deleted === undefined) {
-                seen = await survey(namespace, prefix);
-                guarded = false;
-                throw new Error(
-                    "Nothing was deleted, because keys were written after the count. Confirm again to delete all keys, including any that are still written.",
-                );
-            }
+            changed ||= deleted === undefined;
+            if (deleted === undefined) throw conflict();
             toast(`Deleted ${count(Math.max(0, deleted - seen.companions), "key")}.`);
             return true;
         },
@@ -166,12 +175,13 @@ export async function deletePrefix(namespace, prefix) {
  */
 async function survey(namespace, prefix) {
     const stored = await countStored(namespace, prefix);
-    const { keys, locks, next } = await scanKeys({ namespace, prefix });
+    const { keys, locks, next, written } = await scanKeys({ namespace, prefix });
     const listed = keys.filter((key) => !isCompanion(key));
     const companions = keys.length - listed.length;
     return {
         total: Number(stored.count) - companions,
         revision: stored.revision,
+        written,
         keys: listed,
         companions,
         locks,

@@ -23,9 +23,12 @@ export default class KeysView extends View {
     );
 
     render() {
-        const { key, lease, tab, create } = this.params;
+        const { key, lease, tab, create, prefix } = this.params;
         if (key) return loaded(this.#keyPages, () => keyed(key, html`<store-key-page class="stack"></store-key-page>`));
-        if (create) return loaded(this.#keyPages, () => html`<store-key-editor class="stack"></store-key-editor>`);
+        if (create)
+            return loaded(this.#keyPages, () =>
+                keyed(prefix, html`<store-key-editor class="stack"></store-key-editor>`),
+            );
         if (lease) return keyed(lease, html`<store-lease-page class="stack"></store-lease-page>`);
         if (tab === "leases") return html`<store-lease-list class="stack"></store-lease-list>`;
         return html`<store-key-browser class="stack" .expanded=${this.#expanded}></store-key-browser>`;

@@ -42,7 +42,9 @@ class KeyEditor extends View {
 
     get #draft() {
         if (!this.#opened) {
-            this.#opened = Draft.open(`${this.namespace}/${this.key}`, this.entry, this.params.as);
+            // Each directory has its own draft of a new key.
+            const id = JSON.stringify([this.namespace, this.key, this.key ? "" : (this.params.prefix ?? "")]);
+            this.#opened = Draft.open(id, this.entry, this.params.as);
             this.#opened.name ||= this.params.prefix ?? "";
         }
         return this.#opened;
@@ -59,6 +61,7 @@ class KeyEditor extends View {
         } catch (failure) {
             this.error = failure;
         }
+        this.#draft.store();
         this.requestUpdate();
     }
 
@@ -120,6 +123,8 @@ class KeyEditor extends View {
             return html`${pageHeader({ title: "New key" })}${notice("info", "Your roles do not allow writing keys in this namespace.")}`;
         return html`${this.key ? nothing : pageHeader({ title: "New key", trail: trailTo(directoryOf(parseKey(this.params.prefix))) })}
             <form class="stack" @submit=${this.#submit}>
+                ${draft.resumed ? notice("info", "This is your unsaved draft. Cancel discards it.") : nothing}
+                ${draft.stored ? nothing : notice("warning", "The browser's storage is full. Save or copy this draft before you reload the page.")}
                 ${this.key ? nothing : this.#nameField(draft)}
                 ${conflict ? this.#conflict(draft, conflict.theirs) : this.#outdated(draft)} ${this.#editor(draft)}
                 ${errorNotice(this.error)}

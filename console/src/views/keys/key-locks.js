@@ -87,7 +87,7 @@ export function companionsToDelete(key, held) {
 }
 
 /**
- * Lists the keys under a prefix, and the locks among them.
+ * Lists the keys under a prefix, with the locks among them and the revision of their latest write.
  * @param {{namespace: string, prefix: string, start?: string}} selection
  * @param {AbortSignal} [signal]
  */
@@ -109,7 +109,8 @@ export async function scanKeys({ namespace, prefix, start = "" }, signal) {
         if (held) held.waiters++;
         else if (lock) locks.set(lock.api + lock.name, { ...lock, waiters: 0 });
     }
-    return { keys, locks: [...locks.values()].sort((a, b) => (a.name < b.name ? -1 : 1)), next: atob(next) };
+    const written = entries.reduce((latest, entry) => Math.max(latest, Number(entry.mod_revision)), 0);
+    return { keys, written, locks: [...locks.values()].sort((a, b) => (a.name < b.name ? -1 : 1)), next: atob(next) };
 }
 
 /** @param {KeyLock[]} locks those that an action would break */

@@ -1,23 +1,13 @@
-// The dialogs that grant and revoke leases, and attach keys to them.
+// The dialogs that grant leases, and attach keys to them.
 import { html, nothing } from "lit";
 import { call } from "../../core/api.js";
-import { count } from "../../core/format.js";
 import { openDialog } from "../../ui/dialog.js";
 import { field, inputValue, notice } from "../../ui/parts.js";
 import { toast } from "../../ui/toast.js";
-import { keySample } from "./deletion.js";
-import { lockOf, lockWarning } from "./key-locks.js";
 import { keyName, parseKey, shortKey } from "./names.js";
 
 const UNITS_MS = { seconds: 1000, minutes: 60_000, hours: 3_600_000, days: 86_400_000 };
 const CHOICES = { new: "A new lease", existing: "An existing lease", none: "No lease" };
-
-/**
- * What a lease holds, as far as the user may see it.
- * @typedef {object} Attachments
- * @property {string[] | undefined} keys undefined if their names are too large for one response
- * @property {number} total the number of keys, service instances, locks and znodes
- */
 
 function ttlFields() {
     const units = Object.keys(UNITS_MS).map((unit) => html`<option ?selected=${unit === "minutes"}>${unit}</option>`);
@@ -140,32 +130,5 @@ export function attachKey(namespace, leaseId) {
             html`${field("Key", input, "The whole name of an existing key. Its value does not change.")}
             ${notice("warning", "The key leaves its current lease, and is deleted when this lease expires or is revoked.")}`,
         submit: (values) => attach(namespace, parseKey(String(values.get("key"))), leaseId),
-    });
-}
-
-/**
- * @param {string} namespace
- * @param {string} leaseId
- * @param {Attachments} attachments
- */
-export function revokeLease(namespace, leaseId, { keys, total }) {
-    const others = total - (keys?.length ?? total);
-    return openDialog({
-        title: "Revoke this lease?",
-        danger: true,
-        confirm: "Revoke lease",
-        body: () =>
-            html`<p>
-                    Revoking lease <code>${leaseId}</code> deletes <strong>${count(total - others, "key")}</strong>.
-                    Clients can no longer renew it.
-                </p>
-                ${keySample(keys ?? [], total - others)}
-                ${lockWarning((keys ?? []).flatMap((key) => lockOf(key, leaseId) ?? []))}
-                ${others > 0 ? notice("warning", `It also ends the ${count(others, "service registration or lock request", "service registrations or lock requests")} on this lease.`) : nothing}`,
-        submit: async () => {
-            await call("lease/revoke", { namespace, lease_id: leaseId });
-            toast(`Revoked lease ${leaseId}.`);
-            return true;
-        },
     });
 }

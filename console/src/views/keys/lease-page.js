@@ -8,11 +8,18 @@ import { icon } from "../../ui/icons.js";
 import { copyButton, empty, errorNotice, facts, loaded, pageHeader, time } from "../../ui/parts.js";
 import { pager, table } from "../../ui/table.js";
 import { toast } from "../../ui/toast.js";
-import { attachKey, revokeLease } from "./lease-dialogs.js";
+import { attachKey } from "./lease-dialogs.js";
 import { POLL_MS, readLease, remainingTime } from "./lease-list.js";
 import { keyHref, shortKey } from "./names.js";
+import { revokeLease } from "./revocation.js";
 
-/** @typedef {import("./lease-dialogs.js").Attachments & {lease: Api<"LeaseTimeToLiveResponse">}} LeaseDetail */
+/**
+ * A lease with what it holds, as far as the user may see it.
+ * @typedef {object} LeaseDetail
+ * @property {Api<"LeaseTimeToLiveResponse">} lease
+ * @property {string[] | undefined} keys undefined if their names are too large for one response
+ * @property {number} total the number of keys, service instances, locks and znodes
+ */
 
 /**
  * @param {{namespace: string, lease_id: string}} request
@@ -73,9 +80,7 @@ class LeasePage extends View {
     }
 
     async #revoke() {
-        const { namespace, lease_id } = this.#request;
-        const detail = await loadLease(this.#request);
-        if (detail && (await revokeLease(namespace, lease_id, detail))) navigate(href("keys", { tab: "leases" }));
+        if (await revokeLease(this.#request)) navigate(href("keys", { tab: "leases" }));
     }
 
     render() {

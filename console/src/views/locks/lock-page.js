@@ -43,14 +43,23 @@ async function loadActivity({ namespace, name }, signal) {
         { namespace, filter: { kinds: ["EVENT_KIND_LOCK"], name_contains: name }, limit: 200 },
         { signal },
     );
-    return events.filter((event) => event.name === name && !event.part).slice(0, RECENT_EVENTS);
+    const own = events.filter((event) => event.name === name && !event.part);
+    const requesters = new Map(
+        own
+            .filter(({ action }) => action === "EVENT_ACTION_JOINED")
+            .map((event) => [event.lock?.token, event.principal]),
+    );
+    return own.slice(0, RECENT_EVENTS).map((event) => ({ ...event, requester: requesters.get(event.lock?.token) }));
 }
 
-/** @param {Api<"ChangeEvent">} event */
-function describe({ action, principal }) {
+/** @param {Api<"ChangeEvent"> & {requester: string | undefined}} event */
+function describe({ action, principal, requester }) {
     if (action === "EVENT_ACTION_JOINED") return "Requested the lock";
     if (action !== "EVENT_ACTION_LEFT") return "Updated its entry";
-    return principal === "system:lease" ? "Lost its lease" : "Released or stopped waiting";
+    if (principal === "system:lease") return "Lost its lease";
+    return requester === undefined || requester === principal
+        ? "Released or stopped waiting"
+        : badge("warning", "Released by force");
 }
 
 /** @param {Api<"LockHolder"> | Api<"LockWaiter">} entry */
@@ -117,7 +126,7 @@ class LockPage extends View {
         const holders = repeat(
             rows,
             (holder) => holder.token,
-            (holder) => this.#holder(lock, holder),
+            (holder) => this.#holder(holder),
         );
         return html`<section class="card" aria-label=${title}>
             <div class="card-header">
@@ -128,16 +137,13 @@ class LockPage extends View {
         </section>`;
     }
 
-    /**
-     * @param {Api<"DescribeLockResponse">} lock
-     * @param {Api<"LockHolder">} holder
-     */
-    #holder(lock, holder) {
+    /** @param {Api<"LockHolder">} holder */
+    #holder(holder) {
         const remainingMs = this.#expiries.value?.get(holder.lease_id);
         const release = html`<button
             class="danger"
             aria-label="Force release ${holder.owner}"
-            @click=${() => forceRelease(this.#id, lock, holder)}
+            @click=${() => forceRelease(this.#id, holder)}
         >
             Force release
         </button>`;

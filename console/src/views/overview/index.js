@@ -11,6 +11,7 @@ import { eventList, noEvents } from "../events/list.js";
 import { ClusterStatus } from "./cluster-status.js";
 import { Counts } from "./counts.js";
 import { members } from "./members.js";
+import { deleteNamespace, mayDeleteNamespace } from "./namespace-deletion.js";
 import { Regions } from "./regions.js";
 import { periodChoice, requestCharts } from "./requests.js";
 import { unknownVerdict, verdict } from "./verdict.js";
@@ -39,7 +40,13 @@ export default class OverviewView extends View {
     render() {
         const { query } = this.#cluster;
         const cluster = query.value;
-        const actions = can("read", "cluster") ? periodChoice() : nothing;
+        const remove = html`<button class="danger" @click=${() => deleteNamespace(this.namespace)}>
+            Delete namespace
+        </button>`;
+        const actions = [
+            can("read", "cluster") ? periodChoice() : nothing,
+            mayDeleteNamespace(this.namespace) ? remove : nothing,
+        ];
         const description = html`The health of the cluster, and the contents of the namespace
             <strong>${this.namespace}</strong>.`;
         return html`${pageHeader({ title: "Overview", description, actions })} ${this.#verdict()}

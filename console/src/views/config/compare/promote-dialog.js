@@ -8,6 +8,7 @@ import { can } from "../../../core/session.js";
 import { openDialog } from "../../../ui/dialog.js";
 import { errorNotice, field, notice } from "../../../ui/parts.js";
 import { toast } from "../../../ui/toast.js";
+import { loadOpenRequests } from "../../approvals/request.js";
 import { pathOf } from "../entry.js";
 import { attribution, reasonFields } from "../forms.js";
 import { harmsOf } from "../protection.js";
@@ -212,13 +213,7 @@ function waitingText(changes) {
  * @param {Difference[]} selected
  */
 async function openRequests(namespace, selected) {
-    /** @type {Api<"ChangeRequest">[]} */
-    const requests = [];
-    for (let more = true; more;) {
-        const page = await call("review/list", { namespace, before_id: requests.at(-1)?.id });
-        requests.push(...page.requests);
-        more = page.more && page.requests.length > 0;
-    }
+    const requests = await loadOpenRequests(namespace);
     const names = new Set(selected.map(({ item, path }) => `${item.schema} ${path}`));
     const open = requests.filter(
         ({ state, kind, targets }) =>
