@@ -32,6 +32,8 @@ export default async function startCluster() {
         const expiring = await call("access/create-token", { name: "short-lived", roles: ["reader"], ttl_ms: "60000" });
         process.env.STORE_TEST_EXPIRING_TOKEN = expiring.secret;
         await call("access/set-access-mode", { mode: "ACCESS_MODE_ENFORCE" });
+        // The first command after a build creates its class archive, which no test should have to wait for.
+        await cli("whoami");
     } catch (failure) {
         await destroy().catch(console.error);
         throw failure;
