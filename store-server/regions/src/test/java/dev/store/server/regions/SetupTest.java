@@ -2,6 +2,7 @@ package dev.store.server.regions;
 
 import static dev.store.server.testing.ConfigMessages.refused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
@@ -32,6 +33,7 @@ import dev.store.server.testing.TestCluster;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -176,6 +178,28 @@ class SetupTest extends TwoRegions {
         refused(ErrorCode.VERSION_CONFLICT, () -> as("root").apply(stale));
         assertThat(as("root").apply(other).getHeader().getRevision()).isGreaterThanOrEqualTo(revision);
         assertThat(exported()).containsExactly(quota(70));
+    }
+
+    @Test
+    void failureOfALaterNamespaceNamesTheOneThatWasChanged() {
+        String first = eu.namespace;
+        useNamespace(first + "-full");
+        eu.publish("a/b", "a: 1");
+        apply(as("root"), wanted(quota(1)));
+        TestCluster.await(
+                "the full quota",
+                () -> catchThrowable(() -> eu.register(UUID.randomUUID().toString(), "1", "10.0.0.1")) != null);
+        SetupItem later = rule("pay", true);
+        useNamespace(first);
+
+        assertThat(refused(
+                        ErrorCode.QUOTA_EXCEEDED, () -> apply(as("root"), wanted(later, policy("pay"), role("last")))))
+                .hasMessageEndingWith("the rules and policies of namespace " + first + " have been changed already");
+        assertThat(exported()).containsExactly(policy("pay"));
+        assertThat(eu.cluster.node(0).server().replica().access().roles()).doesNotContainKey("last");
+        as("root")
+                .apply(forged(
+                        SetupChange.newBuilder().setBefore(quota(1).toBuilder().setNamespace(later.getNamespace()))));
     }
 
     @Test

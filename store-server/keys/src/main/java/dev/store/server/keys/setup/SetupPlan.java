@@ -59,7 +59,8 @@ record SetupPlan(SortedMap<ItemId, SetupChange> changes, List<String> allow) {
         return changes.keySet().stream()
                 .map(ItemId::storedIn)
                 .distinct()
-                .sorted(Comparator.comparing(ScopedKey.DEFAULT_NAMESPACE::equals))
+                .sorted(Comparator.<String, Boolean>comparing(ScopedKey.DEFAULT_NAMESPACE::equals)
+                        .thenComparing(Comparator.naturalOrder()))
                 .toList();
     }
 
