@@ -52,6 +52,7 @@ class ReleasedProtosTest {
             dev.store.api.v1.RegionsGrpc.getServiceDescriptor(),
             dev.store.api.v1.XdsGrpc.getServiceDescriptor(),
             dev.store.api.v1.ReviewGrpc.getServiceDescriptor(),
+            dev.store.api.v1.SetupGrpc.getServiceDescriptor(),
             dev.store.api.v1.SubscriptionsGrpc.getServiceDescriptor(),
             dev.store.api.v1.ZnodesGrpc.getServiceDescriptor(),
             dev.store.server.peer.v1.BackupPeerGrpc.getServiceDescriptor(),
