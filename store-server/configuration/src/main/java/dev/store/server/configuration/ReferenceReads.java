@@ -15,7 +15,6 @@ import dev.store.server.configuration.content.reference.ReferenceGraph;
 import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.model.ConfigKeyspaceReader;
 import dev.store.server.configuration.model.ConfigPermissions;
-import dev.store.server.configuration.model.EntryVersion;
 import dev.store.server.configuration.model.Reference;
 import dev.store.server.configuration.model.names.ConfigRequests;
 import dev.store.server.configuration.model.names.EntryName;
@@ -54,7 +53,6 @@ final class ReferenceReads {
             check.problem(name).ifPresent(broken -> read.response.setProblem(broken.message()));
             return read.response
                     .setHeader(context.headers().at(view.revision()))
-                    .setCanaryApproved(read.isCanaryApproved())
                     .setNeedsApproval(
                             context.approvalRules(view, name.namespace()).covers(name))
                     .build();
@@ -106,14 +104,6 @@ final class ReferenceReads {
             }
             level = next;
         }
-    }
-
-    private boolean isCanaryApproved() {
-        return stored.find(name)
-                .filter(head -> head.getGrayVersion() != 0)
-                .map(head -> stored.version(name, head.getGrayVersion()))
-                .filter(canary -> EntryVersion.isApproved(canary.getReview(), canary.getCanaryStepsList()))
-                .isPresent();
     }
 
     private boolean isSecret(EntryName entry) {

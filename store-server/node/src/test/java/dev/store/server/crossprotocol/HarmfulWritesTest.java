@@ -211,14 +211,4 @@ class HarmfulWritesTest extends ReferringNode {
         config("root").startGray(automatic.addRejectionsFrom("token:carol").build());
         assertThat(config("root").startGray(canary("3")).getVersion()).isEqualTo(2);
     }
-
-    @Test
-    void theReferencesOfAnEntryTellWhetherItsCanaryIsApproved() {
-        config("root").startGray(canary("1"));
-        require("pay");
-        assertThat(references("carol", ENTRY).getCanaryApproved()).isFalse();
-
-        review("bob").approve(decision(submit("alice", ReviewChange.newBuilder().setStartGray(canary("2")))));
-        assertThat(references("carol", ENTRY).getCanaryApproved()).isTrue();
-    }
 }
