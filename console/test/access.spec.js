@@ -110,6 +110,9 @@ test("a role's grants are edited, and a conflict loses neither grant", async ({ 
 
     await button(page, "Delete").click();
     await expect(dialog(page)).toContainText(`This affects ${name}-user`);
+    await call("access/create-token", { name: `${name}-late`, roles: [name] });
+    await expectRefusal(page, "Delete role", "confirm again");
+    await expect(dialog(page)).toContainText(`token:${name}-late`);
     await confirm(page, "Delete role");
     expect(await stored("roles", name)).toBeUndefined();
 });

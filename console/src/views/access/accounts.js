@@ -47,7 +47,7 @@ export class Accounts {
     }
 }
 
-/** @param {AbortSignal} signal */
+/** @param {AbortSignal} [signal] */
 export async function loadAccounts(signal) {
     const [{ users }, { roles }, { tokens }] = await Promise.all([
         call("access/list-users", {}, { signal }),
@@ -62,4 +62,16 @@ export function hasExpired(principal) {
     return (
         "expires_at_ms" in principal && principal.expires_at_ms !== "0" && Number(principal.expires_at_ms) <= Date.now()
     );
+}
+
+/**
+ * Finds the account that a dialog is about.
+ * @template {{name: string}} T
+ * @param {T[]} accounts
+ * @param {string} name
+ */
+export function existing(accounts, name) {
+    const found = accounts.find((account) => account.name === name);
+    if (!found) throw new Error(`${name} no longer exists.`);
+    return found;
 }

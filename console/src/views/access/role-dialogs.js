@@ -7,7 +7,9 @@ import { href, navigate, route } from "../../core/router.js";
 import { identity } from "../../core/session.js";
 import { openDialog } from "../../ui/dialog.js";
 import { notice } from "../../ui/parts.js";
+import { confirmPlan } from "../../ui/plan-dialog.js";
 import { toast } from "../../ui/toast.js";
+import { existing, loadAccounts } from "./accounts.js";
 import { actionsOf, grantText, word } from "./grants.js";
 import { choice, nameField, sample } from "./parts.js";
 import { requireOrderedRange, scopeFields, scopeOf, toGrant } from "./scope.js";
@@ -71,16 +73,18 @@ export async function createRole(original) {
     if (created) navigate(href("access", { role: created.role?.name }));
 }
 
-/**
- * @param {Accounts} accounts
- * @param {Api<"AccessRole">} role
- */
-export async function deleteRole(accounts, { name, grants }) {
-    const deleted = await openDialog({
+/** @param {string} name */
+export async function deleteRole(name) {
+    const deleted = await confirmPlan({
         title: `Delete role ${name}?`,
         confirm: "Delete role",
         danger: true,
-        body: () => [
+        plan: async () => {
+            const accounts = await loadAccounts();
+            return { accounts, grants: existing(accounts.roles, name).grants };
+        },
+        outcome: ({ accounts, grants }) => [grants, accounts.membersOf(name).map((member) => member.name)],
+        body: ({ accounts, grants }) => [
             html`<p>This deletes the role with its ${count(grants.length, "grant")}, and cannot be undone.</p>`,
             affected(accounts, name),
         ],

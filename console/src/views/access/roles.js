@@ -57,7 +57,7 @@ export function rolePage(accounts, name) {
     if (!role) return missingPage("Roles", name, "This role does not exist");
     const editable = !role.built_in && mayAdminister();
     const actions = [
-        editable ? adminButton("Delete", "trash", () => deleteRole(accounts, role), "danger") : nothing,
+        editable ? adminButton("Delete", "trash", () => deleteRole(role.name), "danger") : nothing,
         adminButton("Duplicate", "copy", () => createRole(role)),
         editable ? adminButton("Add grant", "plus", () => editGrant(accounts, name), "primary") : nothing,
     ];

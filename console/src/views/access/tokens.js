@@ -5,8 +5,9 @@ import { printable } from "../../core/format.js";
 import { href, navigate, route } from "../../core/router.js";
 import { openDialog } from "../../ui/dialog.js";
 import { badge, copyButton, notice, pageHeader, time } from "../../ui/parts.js";
+import { confirmPlan } from "../../ui/plan-dialog.js";
 import { toast } from "../../ui/toast.js";
-import { ANONYMOUS, hasExpired, TOKEN_PREFIX } from "./accounts.js";
+import { ANONYMOUS, existing, hasExpired, TOKEN_PREFIX } from "./accounts.js";
 import { grantTable } from "./grants.js";
 import {
     adminButton,
@@ -168,12 +169,13 @@ function showSecret({ token, secret }) {
 }
 
 /** @param {Api<"AccessToken">} token */
-async function revokeToken({ name, roles }) {
-    const revoked = await openDialog({
+async function revokeToken({ name }) {
+    const revoked = await confirmPlan({
         title: `Revoke token ${name}?`,
         confirm: "Revoke token",
         danger: true,
-        body: () => [
+        plan: async () => existing((await call("access/list-tokens", {})).tokens, name).roles,
+        body: (roles) => [
             html`<p>
                 Every client that uses this token loses its permissions at once. The secret cannot be restored.
             </p>`,

@@ -5,8 +5,9 @@ import { href, navigate } from "../../core/router.js";
 import { authenticate, identity, signIn } from "../../core/session.js";
 import { openDialog } from "../../ui/dialog.js";
 import { field, notice } from "../../ui/parts.js";
+import { confirmPlan } from "../../ui/plan-dialog.js";
 import { toast } from "../../ui/toast.js";
-import { ANONYMOUS } from "./accounts.js";
+import { ANONYMOUS, existing } from "./accounts.js";
 import { anonymousWarning, nameField, sample, selectField, selfWarning } from "./parts.js";
 import { RolePicker } from "./role-picker.js";
 
@@ -167,16 +168,17 @@ export function removePassword(name) {
 }
 
 /** @param {Api<"AccessUser">} user */
-export async function deleteUser({ name, roles }) {
+export async function deleteUser({ name }) {
     const effect =
         name === ANONYMOUS
             ? "Requests without a credential lose all permissions."
             : `Every client of ${name} is signed out and loses its permissions.`;
-    const deleted = await openDialog({
+    const deleted = await confirmPlan({
         title: `Delete user ${name}?`,
         confirm: "Delete user",
         danger: true,
-        body: () => [
+        plan: async () => existing((await call("access/list-users", {})).users, name).roles,
+        body: (roles) => [
             html`<p>${effect} Data and tokens that the user created are kept.</p>`,
             html`<p>Roles: <strong>${sample(roles) || "none"}</strong></p>`,
             selfWarning(name, "You will be signed out."),

@@ -3,7 +3,6 @@ import { call } from "../../core/api.js";
 import { count, number } from "../../core/format.js";
 import { Query } from "../../core/query.js";
 import { href } from "../../core/router.js";
-import { canReadAll, readableScopes } from "../../core/session.js";
 import { icon } from "../../ui/icons.js";
 
 /** @typedef {"services" | "configuration" | "locks"} Kind */
@@ -45,7 +44,9 @@ export class Counts {
             configuration: new Query(host, args("configuration"), (request, signal) =>
                 call("config/browse", { ...request, limit: 1 }, { signal }),
             ),
-            locks: new Query(host, args("locks"), ({ namespace }, signal) => readableLocks(namespace, signal)),
+            locks: new Query(host, args("locks"), (request, signal) =>
+                call("locks/list-locks", { ...request, readable_only: true }, { signal }),
+            ),
         };
     }
 
@@ -115,32 +116,12 @@ export class Counts {
 
     #locks() {
         const { value, error } = this.#queries.locks;
-        const waiters = [...(value?.waiters.values() ?? [])].reduce((sum, waiting) => sum + waiting, 0) ?? 0;
+        const waiters = value?.locks.reduce((sum, lock) => sum + lock.waiter_count, 0) ?? 0;
         return tile(
             { label: "Locks and elections", icon: "lock", link: href("locks"), error },
-            value && [value.waiters.size, value.more, count(waiters, "waiter")],
+            value && [value.locks.length, value.more, count(waiters, "waiter")],
         );
     }
-}
-
-/**
- * The number of waiters of each held lock that the user may read.
- * @param {string} namespace
- * @param {AbortSignal} signal
- */
-async function readableLocks(namespace, signal) {
-    const found = { waiters: /** @type {Map<string, number>} */ (new Map()), more: false };
-    for (const scope of canReadAll("locks", namespace, "") ? [""] : readableScopes("locks", namespace)) {
-        if (canReadAll("locks", namespace, scope)) {
-            const { locks, more } = await call("locks/list-locks", { namespace, read, prefix: scope }, { signal });
-            for (const lock of locks) found.waiters.set(lock.name, lock.waiter_count);
-            found.more ||= more;
-        } else {
-            const lock = await call("locks/describe-lock", { namespace, read, name: scope }, { signal });
-            if (lock.holder_count) found.waiters.set(scope, lock.waiter_count);
-        }
-    }
-    return found;
 }
 
 /**
