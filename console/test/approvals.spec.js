@@ -89,7 +89,7 @@ test("an edit becomes a request, which another user approves after seeing its di
     expect(await stored()).toContain("max: 250");
 
     await open("events", { kind: "config" }, { token: bob });
-    await expect(page.getByText("Change request 1 awaits approval")).toBeVisible();
+    await expect(page.getByText("Change request 1 submitted")).toBeVisible();
     await expect(page.getByText("Change request 1 approved")).toBeVisible();
     await expect(page.getByText(`, approved by bob-${namespace}`)).toBeVisible();
 
