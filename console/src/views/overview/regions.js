@@ -1,8 +1,10 @@
 import { html, nothing } from "lit";
 import { call } from "../../core/api.js";
-import { duration } from "../../core/format.js";
+import { count, duration } from "../../core/format.js";
 import { Query } from "../../core/query.js";
+import { href } from "../../core/router.js";
 import { can } from "../../core/session.js";
+import { confirmPlan } from "../../ui/plan-dialog.js";
 import { badge, loaded, notice } from "../../ui/parts.js";
 import { table } from "../../ui/table.js";
 
@@ -18,7 +20,7 @@ const STATES = {
     STATE_STALE: ["error", "Stale"],
 };
 
-/** The card with the copies from other regions and the services that fail over. A cluster without either has no card. */
+/** The card with the links, the copies and the failover policies that the user may read. A cluster without any has no card. */
 export class Regions {
     #used;
     #query;
@@ -28,10 +30,11 @@ export class Regions {
      * @param {() => Api<"ClusterStatusResponse"> | undefined} cluster
      */
     constructor(host, cluster) {
-        this.#used = () => can("read", "cluster") && cluster()?.members.some((member) => member.status?.uses_regions);
+        const readable = () => can("read", "cluster") || can("read", "services") || can("read", "configuration");
+        this.#used = () => readable() && cluster()?.members.some((member) => member.status?.uses_regions);
         this.#query = new Query(
             host,
-            () => (this.#used() ? {} : undefined),
+            () => (this.#used() ? { readable_only: true } : undefined),
             (request, signal) => call("regions/status", request, { signal }),
             { everyMs: POLL_MS },
         );
@@ -39,28 +42,86 @@ export class Regions {
 
     render() {
         if (!this.#used()) return nothing;
-        const region = this.#query.value?.region;
+        const now = this.#query.value;
         return html`<section class="card" aria-label="Regions">
             <div class="card-header">
                 <h2>Regions</h2>
-                ${region ? html`<small>This is ${region}</small>` : nothing}
+                ${now?.region ? html`<small class="grow">This is ${now.region}</small>` : nothing}
+                ${now && (now.evacuated || now.links.length) && can("manage", "cluster") ? this.#evacuateButton(!now.evacuated) : nothing}
             </div>
             ${loaded(this.#query, (status) => [
                 evacuation(status),
                 status.home_problems.map((problem) => notice("warning", problem.text)),
+                links(status),
                 copies(status),
                 copyingRegions(status),
                 failovers(status),
             ])}
         </section>`;
     }
+
+    /** @param {boolean} evacuated */
+    #evacuateButton(evacuated) {
+        const label = evacuated ? "Evacuate" : "End evacuation";
+        const confirm = () =>
+            confirmPlan({
+                title: evacuated ? "Evacuate this region?" : "End the evacuation?",
+                confirm: label,
+                danger: evacuated,
+                wide: true,
+                plan: () => call("regions/status", { if_evacuated: evacuated }),
+                outcome: (plan) => [plan.evacuated, plan.failovers, plan.without_failover, plan.without_failover_names],
+                body: (plan) => [
+                    html`<p>This affects all namespaces. Afterwards:</p>`,
+                    evacuation(plan),
+                    failovers(plan),
+                ],
+                submit: () => call("regions/evacuate", { evacuated }),
+            });
+        return html`<button class="small" @click=${confirm}>${label}…</button>`;
+    }
 }
 
 /** @param {Api<"RegionStatusResponse">} status */
 function evacuation(status) {
-    return status.evacuated
-        ? notice("warning", "This region is evacuated. Callers get the instances of other regions.")
-        : nothing;
+    if (!status.evacuated) return nothing;
+    const stuck = status.failovers.filter((one) => one.not_evacuated).map((one) => `${one.namespace}/${one.service}`);
+    const staying = stuck.length + status.without_failover;
+    if (staying === 0)
+        return notice("warning", "This region is evacuated. Callers get the instances of other regions.");
+    const unnamed = status.without_failover - status.without_failover_names.length;
+    const lacking = [...status.without_failover_names, ...(unnamed ? [count(unnamed, "other service")] : [])];
+    return notice(
+        "error",
+        html`This region is evacuated, but the calls to ${count(staying, "service")} stay here.
+        ${lacking.length ? `Without a failover policy: ${lacking.join(", ")}.` : nothing}
+        ${stuck.length ? `Without healthy instances in a fresh region: ${stuck.join(", ")}.` : nothing}`,
+    );
+}
+
+/**
+ * Only a user who may read the cluster gets the addresses of a link.
+ * @param {Api<"RegionStatusResponse">} status
+ */
+function links(status) {
+    const rows = status.links.filter((link) => link.endpoints.length > 0);
+    if (rows.length === 0) return nothing;
+    const imported = new Set(status.imports.map((one) => one.region));
+    return table(
+        "Links",
+        [
+            { label: "Link to", cell: (link) => html`<strong>${link.region}</strong>` },
+            { label: "Addresses", cell: (link) => link.endpoints.join(", ") },
+            {
+                label: "Security",
+                cell: (link) =>
+                    link.credential ? badge("ok", `TLS, credential ${link.credential}`) : badge("warning", "No TLS"),
+            },
+            { label: "Note", class: "wide", cell: (link) => (imported.has(link.region) ? "" : "Nothing is imported") },
+        ],
+        rows,
+        (link) => link.region,
+    );
 }
 
 /**
@@ -109,7 +170,16 @@ function copyTable(name, direction, rows) {
             { label: "Copies", cell: (row) => `${row.part}: ${row.names.join(", ")}` },
             { label: "State", cell: (row) => badge(...(STATES[row.status.state] ?? ["neutral", "Unknown"])) },
             { label: "Proven age", class: "nowrap", cell: (row) => age(row.status) },
-            { label: "Note", class: "wide", cell: (row) => [row.status.error, ...row.status.kept].join(" ") },
+            {
+                label: "Note",
+                class: "wide",
+                cell: (row) =>
+                    [
+                        row.status.source_evacuated ? "The source is evacuated." : "",
+                        row.status.error,
+                        ...row.status.kept,
+                    ].join(" "),
+            },
         ],
         rows,
         (row) => `${row.of.namespace}/${row.region}/${row.part}`,
@@ -133,19 +203,33 @@ function failoverNote(service) {
         .join("; ");
 }
 
+/** @param {Api<"FailoverStatus">} service */
+function callers({ active }) {
+    if (!active) return "Local";
+    const whole = active.subsets_only ? [] : [`Sent to ${active.target}`];
+    const subsets = active.subsets.filter((one) => active.subsets_only || one.target !== active.target);
+    return badge(
+        "warning",
+        [...whole, ...subsets.map((one) => `Subset ${one.subset} sent to ${one.target}`)].join("; ") ||
+            "Partly sent away",
+    );
+}
+
 /** @param {Api<"RegionStatusResponse">} status */
 function failovers(status) {
-    const rows = status.failovers.filter((one) => one.active || failoverNote(one));
+    const rows = status.failovers;
     if (rows.length === 0) return nothing;
     return table(
         "Failovers",
         [
-            { label: "Service", cell: (row) => html`<strong>${row.service}</strong>` },
-            { label: "Namespace", cell: (row) => row.namespace },
             {
-                label: "Callers",
-                cell: (row) => (row.active ? badge("warning", `Sent to ${row.active.target}`) : "Local"),
+                label: "Service",
+                cell: (row) =>
+                    html`<a href=${href("services", { ns: row.namespace, service: row.service })}>${row.service}</a>`,
             },
+            { label: "Namespace", cell: (row) => row.namespace },
+            { label: "Callers", cell: callers },
+            { label: "Targets", cell: (row) => row.targets.join(", ") },
             { label: "Note", class: "wide", cell: failoverNote },
         ],
         rows,

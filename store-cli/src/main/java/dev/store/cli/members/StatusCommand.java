@@ -149,7 +149,7 @@ public final class StatusCommand extends CallCommand {
     private Optional<RegionStatusResponse> regions(BlockingClient client, List<Report> reports) {
         try {
             return reports.stream().anyMatch(report -> report.statusOrDefault().getUsesRegions())
-                    ? Optional.of(RegionStatus.query(client))
+                    ? Optional.of(RegionStatus.queryReadable(client))
                     : Optional.empty();
         } catch (StoreException e) {
             context.err().println("store: the status of regions is not shown: " + e.getMessage());

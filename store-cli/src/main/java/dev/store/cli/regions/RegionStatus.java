@@ -38,11 +38,16 @@ public final class RegionStatus extends CallCommand {
         return client.unary(RegionsGrpc.getStatusMethod(), RegionStatusRequest.getDefaultInstance());
     }
 
-    @Override
-    protected int run(BlockingClient client) throws IOException {
-        RegionStatusResponse status = client.unary(
+    /** The part that the caller may read. It is for display, because it does not show whether a change is complete. */
+    public static RegionStatusResponse queryReadable(BlockingClient client) {
+        return client.unary(
                 RegionsGrpc.getStatusMethod(),
                 RegionStatusRequest.newBuilder().setReadableOnly(true).build());
+    }
+
+    @Override
+    protected int run(BlockingClient client) throws IOException {
+        RegionStatusResponse status = queryReadable(client);
         print(this, status);
         return status.getImportsList().stream()
                                 .flatMap(one -> RegionText.parts(one).stream())

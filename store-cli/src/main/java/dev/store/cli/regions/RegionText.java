@@ -106,7 +106,10 @@ public final class RegionText {
         status.getHomeProblemsList().forEach(problem -> notes.add(problem.getText()));
         if (status.getEvacuated()) {
             notes.add("this region is evacuated; services that stay here for lack of a failover policy: "
-                    + status.getWithoutFailover());
+                    + status.getWithoutFailover()
+                    + (status.getWithoutFailoverNamesCount() == 0
+                            ? ""
+                            : " (" + String.join(", ", status.getWithoutFailoverNamesList()) + ")"));
         }
         for (FailoverStatus service : status.getFailoversList()) {
             String namespace = "namespace " + service.getNamespace() + ": ";

@@ -14,6 +14,7 @@ import dev.store.raft.ReplicaInfo;
 import dev.store.server.discovery.directory.ServiceDirectory;
 import dev.store.server.discovery.regions.FailoverTargets;
 import dev.store.server.discovery.regions.ImportId;
+import dev.store.server.discovery.view.EvacuationForecast;
 import dev.store.server.discovery.view.FailoverRoute;
 import dev.store.server.discovery.view.ServiceView;
 import dev.store.server.discovery.view.ServiceViewDirectory;
@@ -41,6 +42,7 @@ import java.util.stream.Stream;
 final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
 
     private static final int MAX_FAILOVERS = 1_000;
+    private static final int MAX_NAMES = 100;
     private static final long LEADER_TIMEOUT_SECONDS = 2;
 
     private final RegionContext context;
@@ -64,13 +66,13 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
                 .findFirst();
         CompletableFuture<RegionStatusResponse> status =
                 leader.isEmpty() || context.server().replica().isLeader()
-                        ? here()
+                        ? here(request)
                         : ClusterSurvey.adapt(RegionPeerGrpc.newFutureStub(context.server()
                                                 .members()
                                                 .channel(leader.get().clientEndpoint()))
                                         .withDeadlineAfter(LEADER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
                                         .leaderStatus(request))
-                                .exceptionallyCompose(failure -> here());
+                                .exceptionallyCompose(failure -> here(request));
         return status.thenCompose(full -> {
             VisibleStatus visible =
                     new VisibleStatus(context.server().authorizer().permissions(caller));
@@ -88,7 +90,7 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
 
     @Override
     public void leaderStatus(RegionStatusRequest request, StreamObserver<RegionStatusResponse> call) {
-        UnaryResponses.respond(call, this::here);
+        UnaryResponses.respond(call, () -> here(request));
     }
 
     @Override
@@ -101,7 +103,7 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
         return new HomeProblems(context.regions(), imports.exchangeFailures()).all();
     }
 
-    private CompletableFuture<RegionStatusResponse> here() {
+    private CompletableFuture<RegionStatusResponse> here(RegionStatusRequest request) {
         return context.server()
                 .records()
                 .fresh(Reads.LOCAL)
@@ -109,7 +111,10 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
                     RegionStatusResponse.Builder status = RegionStatusResponse.newBuilder()
                             .setHeader(context.server().headers().at(revision))
                             .setRegion(context.regions().own())
-                            .setEvacuated(context.regions().isEvacuated())
+                            .setEvacuated(
+                                    request.hasIfEvacuated()
+                                            ? request.getIfEvacuated()
+                                            : context.regions().isEvacuated())
                             .addAllImports(context.imports())
                             .addAllCopyingRegions(copying.all())
                             .addAllHomeProblems(homeProblems());
@@ -123,7 +128,10 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
         FailoverTargets targets = new FailoverTargets(context.regions(), services);
         List<FailoverStatus> all = new ArrayList<>();
         for (String namespace : new TreeSet<>(services.namespaces())) {
-            for (FailoverRoute route : view.routes(namespace)) {
+            for (FailoverRoute route :
+                    status.getEvacuated() == context.regions().isEvacuated()
+                            ? view.routes(namespace)
+                            : EvacuationForecast.routes(view, namespace, status.getEvacuated())) {
                 ServiceSummary service = route.local();
                 if (!listed.test(namespace, service.getService())) {
                     continue;
@@ -141,12 +149,14 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
                 all.add(one.build());
             }
             if (status.getEvacuated()) {
-                status.setWithoutFailover(status.getWithoutFailover()
-                        + Sets.filter(
-                                        Sets.difference(
-                                                services.populated(namespace), services.withFailover(namespace)),
-                                        service -> listed.test(namespace, service))
-                                .size());
+                for (String service : new TreeSet<>(withoutFailover(namespace))) {
+                    if (listed.test(namespace, service)) {
+                        status.setWithoutFailover(status.getWithoutFailover() + 1);
+                        if (status.getWithoutFailoverNamesCount() < MAX_NAMES) {
+                            status.addWithoutFailoverNames(namespace + "/" + service);
+                        }
+                    }
+                }
             }
         }
         all.sort(Comparator.comparing((FailoverStatus one) ->
@@ -155,6 +165,10 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
                 .thenComparing(FailoverStatus::getNamespace)
                 .thenComparing(FailoverStatus::getService));
         status.addAllFailovers(all.subList(0, Math.min(MAX_FAILOVERS, all.size())));
+    }
+
+    private Set<String> withoutFailover(String namespace) {
+        return Sets.difference(services.populated(namespace), services.withFailover(namespace));
     }
 
     private Stream<FailoverRoute> routes() {
@@ -187,6 +201,13 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
                                 : "the home of a group has moved, and the regions are not reconciled"));
         if (routes().anyMatch(route -> !route.unserved().isEmpty())) {
             problems.add("a subset that gets calls has no healthy instance here or in a failover target");
+        }
+        if (context.regions().isEvacuated()
+                && (routes().anyMatch(FailoverRoute::staysHere)
+                        || services.namespaces().stream()
+                                .anyMatch(
+                                        namespace -> !withoutFailover(namespace).isEmpty()))) {
+            problems.add("this region is evacuated, but some services still get calls here");
         }
         return problems.stream()
                 .map(problem -> problem + "; see \"store region status\"")

@@ -144,6 +144,13 @@ final class VisibleStatus {
         status.getFailoversBuilderList().stream()
                 .filter(one -> !readsService(one.getNamespace(), one.getService()))
                 .forEach(VisibleStatus::hideNames);
+        status.clearWithoutFailoverNames();
+        for (String name : full.getWithoutFailoverNamesList()) {
+            int slash = name.indexOf('/');
+            if (readsService(name.substring(0, slash), name.substring(slash + 1))) {
+                status.addWithoutFailoverNames(name);
+            }
+        }
         return status.build();
     }
 
