@@ -80,6 +80,7 @@ nav:
       - Operate a cluster:
           - docs/operations/cluster.md
           - docs/operations/monitoring.md
+          - docs/operations/on-call.md
           - docs/operations/backup.md
           - docs/operations/undo.md
           - docs/operations/upgrade.md

@@ -7,6 +7,7 @@ import dev.store.api.v1.ChangeRequest;
 import dev.store.api.v1.ConfigCanaryStep;
 import dev.store.api.v1.ConfigCause;
 import dev.store.api.v1.ConfigGrayRule;
+import dev.store.api.v1.ConfigOrigin;
 import dev.store.api.v1.ConfigReview;
 import dev.store.api.v1.EventAction;
 import dev.store.api.v1.EventKind;
@@ -54,6 +55,11 @@ final class ConfigEvents {
                         .setFromVersion(version.getFromVersion())
                         .setAuthor(version.getAuthor())
                         .setComment(version.getComment()));
+        if (change.isCreate() && version.hasOrigin()) {
+            ConfigOrigin origin = version.getOrigin();
+            event.setSummary("a copy of version " + origin.getVersion() + " in " + origin.getRegion() + ", by "
+                    + (origin.getPrincipal().isEmpty() ? "anonymous" : origin.getPrincipal()));
+        }
         return change.isCreate() && version.hasReview() ? reviewed(event, version.getReview()) : event;
     }
 

@@ -1,5 +1,8 @@
 package dev.store.e2e.docs;
 
+import static dev.store.e2e.docs.RegionShell.caOf;
+import static dev.store.e2e.docs.RegionShell.run;
+import static dev.store.e2e.docs.RegionShell.startSecured;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
@@ -10,13 +13,10 @@ import dev.store.api.discovery.ServiceQuery;
 import dev.store.e2e.clients.Balancers;
 import dev.store.harness.Await;
 import dev.store.harness.Cluster;
-import dev.store.harness.Distribution;
 import dev.store.harness.FaultProxy;
 import dev.store.harness.PeerProcess;
 import dev.store.harness.Ports;
 import dev.store.harness.StoreCommand;
-import dev.store.harness.TlsConfig;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -26,7 +26,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,7 +64,7 @@ class RegionsGuideIT {
         int basePort = Ports.freeBlock(110);
         String endpoint = "127.0.0.1:" + basePort;
         // A reader reaches eu at the default port. STORE_ENDPOINTS would also override the endpoints of --context.
-        StoreCommand eu = store(Map.of("STORE_CONTEXT", "local-eu"));
+        StoreCommand eu = new RegionShell(directory).store(Map.of("STORE_CONTEXT", "local-eu"));
         List<String> tryIt = block("store cluster start").stream()
                 .map(command -> command.replace("8081", Integer.toString(local.get(0).port))
                         .replace("8082", Integer.toString(remote.port))
@@ -234,8 +233,8 @@ class RegionsGuideIT {
         try (Cluster source = startSecured(Map.of("cluster.region", "us"));
                 Cluster target =
                         startSecured(Map.of("cluster.region", "eu", "cluster.link-credentials", links.toString()))) {
-            StoreCommand us = administrator(source);
-            StoreCommand eu = administrator(target);
+            StoreCommand us = new RegionShell(directory).administrator(source);
+            StoreCommand eu = new RegionShell(directory).administrator(target);
             run(
                     us,
                     "store service register payouts 127.0.0.1:1 -n shop && store service register pay 127.0.0.1:2 -n shop");
@@ -291,62 +290,8 @@ class RegionsGuideIT {
         }
     }
 
-    private static Cluster startSecured(Map<String, String> more) {
-        Map<String, String> settings = new HashMap<>(TlsConfig.settings());
-        settings.putAll(more);
-        return Cluster.start(1, settings);
-    }
-
-    private static Path caOf(Cluster cluster) {
-        return Path.of(cluster.nodes().get(0).setting("tls.authorities"));
-    }
-
-    /** Enforces access control, and returns the command with an administrator's token. */
-    private StoreCommand administrator(Cluster cluster) {
-        Map<String, String> environment = new HashMap<>(Map.of(
-                "STORE_ENDPOINTS",
-                cluster.endpoints(),
-                "STORE_CA",
-                caOf(cluster).toString()));
-        Path token = cluster.directory().resolve("administrator.token");
-        run(store(environment), "store token create admin --role administrator > " + token);
-        environment.put("STORE_TOKEN", "@" + token);
-        StoreCommand store = store(environment);
-        run(store, "store access mode enforce");
-        return store;
-    }
-
-    private StoreCommand store(Map<String, String> connection) {
-        Distribution distribution = Distribution.find();
-        Map<String, String> environment = new HashMap<>(connection);
-        environment.put("PATH", distribution.command().getParent() + File.pathSeparator + System.getenv("PATH"));
-        environment.put("STORE_LOCAL_DIR", directory.resolve("cluster").toString());
-        environment.put(
-                "STORE_CONTEXTS_FILE", directory.resolve("contexts.yaml").toString());
-        environment.put("STORE_NODE_WARM_UP", "false");
-        // The nodes run too briefly to gain from the optimizing compiler.
-        environment.put("STORE_SERVER_JVM_OPTS", "-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1");
-        return new StoreCommand(distribution, directory, environment);
-    }
-
-    /** The commands of the page's first block that starts with this text. */
     private static List<String> block(String start) {
-        return Snippet.of(PAGE).stream()
-                .map(snippet -> snippet.withLines(String::strip))
-                .filter(snippet -> snippet.lines().get(0).startsWith(start))
-                .findFirst()
-                .map(TypedCommand::of)
-                .orElseThrow(() -> new AssertionError(PAGE + " has no block that starts with: " + start))
-                .stream()
-                .map(TypedCommand::text)
-                .filter(text -> !text.isEmpty())
-                .toList();
-    }
-
-    private static String run(StoreCommand store, String command) {
-        StoreCommand.Result result = store.shell(command);
-        assertThat(result.exitCode()).as("%s: %s", command, result.output()).isZero();
-        return result.output();
+        return RegionShell.block(PAGE, start);
     }
 
     private static void assertRefused(StoreCommand store, String command, String cause) {
