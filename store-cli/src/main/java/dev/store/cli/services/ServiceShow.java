@@ -66,7 +66,7 @@ final class ServiceShow extends CallCommand {
         lines.add(service + (response.getRegion().isEmpty() ? "" : " in " + response.getRegion()) + ": "
                 + calls.getCalledInstances() + " of " + response.getInstancesCount()
                 + " instances get calls; balancing: "
-                + ServiceTables.balancing(calls) + "; callers: " + response.getCallerCount());
+                + ServiceTables.balancing(calls) + "; subscribed callers: " + response.getCallerCount());
         if (calls.hasFailover()) {
             lines.add("failover: " + calls.getFailover().getReason());
         }

@@ -134,7 +134,7 @@ class ServiceCommandsTest {
 
             assertThat(run.exitCode()).isEqualTo(ExitCode.OK);
             assertThat(run.out().replaceAll(" +", " "))
-                    .startsWith("pay in eu: 1 of 2 instances get calls; balancing: round-robin; callers: 2")
+                    .startsWith("pay in eu: 1 of 2 instances get calls; balancing: round-robin; subscribed callers: 2")
                     .contains("failover: calls go to us", "0% it is critical", "33.3%", "db is DOWN", "us gets calls 1")
                     .contains("pay/fees 3 (4 in us) 3 h1/1", "orders 10.0.0.9 2");
             assertThat(run.err()).contains("no response from n3");
