@@ -56,7 +56,7 @@ export class Registry {
     /**
      * @param {import("../../core/view.js").View} host
      * @param {() => ApiRequest<"discovery/watch-services">} scope evaluated before each render
-     * @param {() => void} [onChange]
+     * @param {(value: {instances: Registered[]}) => unknown} [onChange]
      */
     constructor(host, scope, onChange) {
         this.#host = host;
@@ -100,6 +100,6 @@ export class Registry {
         this.#instances = new Map([...this.#instances].sort(([a], [b]) => compareNames(a, b)));
         this.value = { services: new Map(this.#services), instances: [...this.#instances.values()] };
         this.#host.requestUpdate();
-        this.#onChange?.();
+        this.#onChange?.(this.value);
     }
 }

@@ -20,6 +20,9 @@ import { trafficTab } from "./traffic-tab.js";
 
 const TABS = { "": "Instances", traffic: "Traffic", authorization: "Authorization", explain: "Explain" };
 
+/** The description of a larger service is too large to load at every change, so it is only polled. */
+const LIVE_SHARES = 1000;
+
 /** One service, or one of its instances. */
 class ServicePage extends View {
     #service = this.params.service ?? "";
@@ -28,7 +31,7 @@ class ServicePage extends View {
     #registry = new Registry(
         this,
         () => ({ service: this.#service }),
-        () => this.#report.refresh(),
+        ({ instances }) => instances.length <= LIVE_SHARES && this.#report.refresh(),
     );
     #policy = new Query(
         this,
