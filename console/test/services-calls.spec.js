@@ -78,6 +78,7 @@ test("a service's page has its callers and the versions that its instances run",
     const stop = await startEnvoy({ namespace, node: `envoy-${namespace}`, listen, services: ["shop"] }, () => {});
     const subscriber = startCli(["config", "watch", "shop/fees.yaml", "-n", namespace, "--as", "shop/host/shop-1"]);
     try {
+        await expect.poll(() => subscriber.stdout, { timeout: 90_000 }).toContain("fee: 1");
         await open("services", { service: "shop" });
         await expect(page.getByRole("table", { name: "Callers" })).toContainText(`envoy-${namespace}`);
         await expect(row(page, "shop/fees.yaml")).toContainText(/Version 1.*Up to date.*host\/shop-1/s);
