@@ -40,7 +40,6 @@ import dev.store.server.kernel.read.BulkReads;
 import dev.store.server.kernel.read.ReadPool;
 import java.util.ArrayDeque;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -270,9 +269,10 @@ final class ConfigReads {
                 });
             }
             ConfigHistoryResponse.Builder response = ConfigHistoryResponse.newBuilder();
-            Optional.ofNullable(context.view().entry(name))
-                    .flatMap(EntryState::canaryRelease)
-                    .filter(canary -> canary.getVersion() == record.getGrayVersion())
+            // Not from the in-memory view, which may not have the canary release yet.
+            stored.head(name)
+                    .filter(_ -> record.getGrayVersion() != 0)
+                    .flatMap(head -> stored.state(head).canaryRelease())
                     .ifPresent(response::setGray);
             return response.setHeader(context.headers().at(stored.revision()))
                     .addAllVersions(newestFirst)

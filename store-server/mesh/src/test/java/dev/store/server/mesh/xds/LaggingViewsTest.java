@@ -1,14 +1,18 @@
 package dev.store.server.mesh.xds;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.util.Structs;
 import com.google.protobuf.util.Values;
 import dev.store.api.v1.ConfigDraft;
+import dev.store.api.v1.ConfigGrayRule;
 import dev.store.api.v1.ConfigGrpc;
+import dev.store.api.v1.ConfigHistoryRequest;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigPublishRequest;
+import dev.store.api.v1.ConfigStartGrayRequest;
 import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.ListXdsClientsRequest;
 import dev.store.api.v1.Put;
@@ -34,17 +38,61 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests a proxy that connects while the member's in-memory views are behind its applied state. */
+/** Tests a proxy that connects, and a read of the history, while the member's in-memory views are behind its applied state. */
 @Timeout(120)
 class LaggingViewsTest {
     private final CompletableFuture<Void> resume = new CompletableFuture<>();
 
     @Test
+    void theHistoryHasACanaryReleaseThatWasStartedBefore(@TempDir Path directory) throws Exception {
+        withBlockingView(directory, channel -> {
+            ConfigKey key =
+                    ConfigKey.newBuilder().setGroup("shop").setName("fees").build();
+            var config = ConfigGrpc.newBlockingStub(channel);
+            ConfigHistoryRequest history =
+                    ConfigHistoryRequest.newBuilder().setKey(key).build();
+            var _ = ConfigGrpc.newFutureStub(channel)
+                    .startGray(ConfigStartGrayRequest.newBuilder()
+                            .setDraft(ConfigDraft.newBuilder().setKey(key).setContent(ByteString.copyFromUtf8("1")))
+                            .setRule(ConfigGrayRule.newBuilder().setPercent(10))
+                            .build());
+
+            TestCluster.await("the entry", () -> catchThrowable(() -> config.history(history)) == null);
+
+            assertThat(config.history(history).getGray().getVersion()).isEqualTo(1);
+        });
+    }
+
+    @Test
     void theFirstResponseIncludesAGatewayThatWasPublishedBefore(@TempDir Path directory) throws Exception {
+        withBlockingView(directory, channel -> {
+            publish(channel, "blocks-the-views");
+            publish(channel, "shop");
+            var proxy = ScriptedClient.stateOfTheWorld(channel);
+            proxy.send(ScriptedClient.subscribe(ResourceKind.LISTENER).toBuilder()
+                    .setNode(Node.newBuilder()
+                            .setId("proxy")
+                            .setUserAgentName("envoy")
+                            .setMetadata(Structs.of("namespace", Values.of("shop"), "gateway", Values.of("edge"))))
+                    .build());
+            TestCluster.await(
+                    "the proxy's stream",
+                    () -> XdsGrpc.newBlockingStub(channel)
+                                    .listClients(ListXdsClientsRequest.getDefaultInstance())
+                                    .getClientsCount()
+                            == 1);
+            resume.complete(null);
+
+            assertThat(proxy.next().getResourcesList()).hasSize(1);
+        });
+    }
+
+    private void withBlockingView(Path directory, ThrowingConsumer<Channel> test) throws Exception {
         Map<String, String> flags = Map.of(
                 "http.listen",
                 "",
@@ -66,24 +114,7 @@ class LaggingViewsTest {
                     .usePlaintext()
                     .build();
             try {
-                publish(channel, "blocks-the-views");
-                publish(channel, "shop");
-                var proxy = ScriptedClient.stateOfTheWorld(channel);
-                proxy.send(ScriptedClient.subscribe(ResourceKind.LISTENER).toBuilder()
-                        .setNode(Node.newBuilder()
-                                .setId("proxy")
-                                .setUserAgentName("envoy")
-                                .setMetadata(Structs.of("namespace", Values.of("shop"), "gateway", Values.of("edge"))))
-                        .build());
-                TestCluster.await(
-                        "the proxy's stream",
-                        () -> XdsGrpc.newBlockingStub(channel)
-                                        .listClients(ListXdsClientsRequest.getDefaultInstance())
-                                        .getClientsCount()
-                                == 1);
-                resume.complete(null);
-
-                assertThat(proxy.next().getResourcesList()).hasSize(1);
+                test.accept(channel);
             } finally {
                 resume.complete(null);
                 channel.shutdownNow();
@@ -122,6 +153,12 @@ class LaggingViewsTest {
         @Override
         public void apply(long revision, List<RecordChange> changes) {
             resume.join();
+        }
+
+        /** Puts it before the view of the configuration. */
+        @Override
+        public boolean feedsOthers() {
+            return true;
         }
 
         @Override
