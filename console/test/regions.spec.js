@@ -105,7 +105,9 @@ test.describe("secured regions", () => {
             await button(dialog, "Evacuate").click();
             await expect(dialog).toBeHidden();
             await expect(regions).toContainText(/Without a failover policy: default\/cart.*Sent to us/s);
-            await expect(page.getByRole("region", { name: "Cluster health" })).toContainText("still get calls here");
+            await expect(page.getByRole("region", { name: "Cluster health" })).toContainText(
+                /still get calls here.*store region status.*store region status/s,
+            );
             expect((await eu("service resolve pay")).match(/10\.\d\.0\.1/g)).toEqual(["10.2.0.1"]);
             await expectAccessible(page);
 

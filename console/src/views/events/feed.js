@@ -85,6 +85,10 @@ export class EventFeed {
         );
     }
 
+    get stopped() {
+        return this.#stream.stopped;
+    }
+
     get error() {
         return this.#stream.error ?? this.#earlier.error;
     }

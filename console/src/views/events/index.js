@@ -100,7 +100,10 @@ export default class EventsView extends View {
 
     #state() {
         if (this.params.before) return badge("neutral", `Before revision ${this.params.before}`);
-        if (!this.#paused) return this.#feed.value && !this.#feed.error && online.value ? badge("ok", "Live") : nothing;
+        if (!this.#paused)
+            return this.#feed.value && !this.#feed.error && !this.#feed.stopped && online.value
+                ? badge("ok", "Live")
+                : nothing;
         const missed = this.#feed.received - this.#paused.received;
         return badge("warning", missed ? `Paused · ${count(missed, "new event")}` : "Paused");
     }

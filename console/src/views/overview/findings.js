@@ -160,7 +160,8 @@ function reportedProblems(reports) {
         const known = PROBLEMS.find(({ pattern }) => pattern.test(text));
         const where = names(reports.filter((report) => report.status?.problems.includes(text)));
         const title = `${known?.title ?? "A problem was reported"} on ${where}`;
-        return { tone: "warning", title, advice: text, command: known ? known.command : "store status" };
+        const named = /"(store [^"]+)"/.exec(text)?.[1];
+        return { tone: "warning", title, advice: text, command: named ?? (known ? known.command : "store status") };
     });
 }
 
