@@ -2438,7 +2438,7 @@ type ChangeRoleRequest struct {
 	Create bool `protobuf:"varint,2,opt,name=create,proto3" json:"create,omitempty"`
 	// Grants to add. A role has at most 256.
 	AddGrants []*Grant `protobuf:"bytes,3,rep,name=add_grants,json=addGrants,proto3" json:"add_grants,omitempty"`
-	// Grants to remove. Each must be identical to a grant that was added.
+	// Grants to remove. Each must have the namespace, kind, actions and names of a grant that the role has.
 	RemoveGrants  []*Grant `protobuf:"bytes,4,rep,name=remove_grants,json=removeGrants,proto3" json:"remove_grants,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

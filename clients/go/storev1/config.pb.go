@@ -1907,7 +1907,9 @@ type ConfigListRequest struct {
 	// get consistent pages. Fails with OUT_OF_RANGE/COMPACTED if the revision has been compacted.
 	Revision int64 `protobuf:"varint,9,opt,name=revision,proto3" json:"revision,omitempty"`
 	// Also returns the content. A page is then limited to a few MiB.
-	WithContent   bool `protobuf:"varint,10,opt,name=with_content,json=withContent,proto3" json:"with_content,omitempty"`
+	WithContent bool `protobuf:"varint,10,opt,name=with_content,json=withContent,proto3" json:"with_content,omitempty"`
+	// Leaves out the entries that the caller may not read. A caller that may read none of the requested names is still denied.
+	ReadableOnly  bool `protobuf:"varint,11,opt,name=readable_only,json=readableOnly,proto3" json:"readable_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2008,6 +2010,13 @@ func (x *ConfigListRequest) GetRevision() int64 {
 func (x *ConfigListRequest) GetWithContent() bool {
 	if x != nil {
 		return x.WithContent
+	}
+	return false
+}
+
+func (x *ConfigListRequest) GetReadableOnly() bool {
+	if x != nil {
+		return x.ReadableOnly
 	}
 	return false
 }
@@ -2447,10 +2456,8 @@ type ConfigReferencesResponse struct {
 	Problem string `protobuf:"bytes,7,opt,name=problem,proto3" json:"problem,omitempty"`
 	// Whether an approval rule covers the entry, by its group or through a reference.
 	NeedsApproval bool `protobuf:"varint,8,opt,name=needs_approval,json=needsApproval,proto3" json:"needs_approval,omitempty"`
-	// Whether the entry's canary version was approved, so that its promotion and a change of its rule need no approval.
-	CanaryApproved bool `protobuf:"varint,9,opt,name=canary_approved,json=canaryApproved,proto3" json:"canary_approved,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigReferencesResponse) Reset() {
@@ -2535,13 +2542,6 @@ func (x *ConfigReferencesResponse) GetProblem() string {
 func (x *ConfigReferencesResponse) GetNeedsApproval() bool {
 	if x != nil {
 		return x.NeedsApproval
-	}
-	return false
-}
-
-func (x *ConfigReferencesResponse) GetCanaryApproved() bool {
-	if x != nil {
-		return x.CanaryApproved
 	}
 	return false
 }
@@ -5933,6 +5933,59 @@ func (x *ConfigDiffResponse) GetMasked() bool {
 	return false
 }
 
+// The labels and the description of an entry, as in ConfigEntry.
+type ConfigDetails struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Labels        map[string]string      `protobuf:"bytes,1,rep,name=labels,proto3" json:"labels,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
+	Description   string                 `protobuf:"bytes,2,opt,name=description,proto3" json:"description,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigDetails) Reset() {
+	*x = ConfigDetails{}
+	mi := &file_store_v1_config_proto_msgTypes[58]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigDetails) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigDetails) ProtoMessage() {}
+
+func (x *ConfigDetails) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_config_proto_msgTypes[58]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigDetails.ProtoReflect.Descriptor instead.
+func (*ConfigDetails) Descriptor() ([]byte, []int) {
+	return file_store_v1_config_proto_rawDescGZIP(), []int{58}
+}
+
+func (x *ConfigDetails) GetLabels() map[string]string {
+	if x != nil {
+		return x.Labels
+	}
+	return nil
+}
+
+func (x *ConfigDetails) GetDescription() string {
+	if x != nil {
+		return x.Description
+	}
+	return ""
+}
+
 type ConfigRollbackRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Namespace; empty means "default".
@@ -5948,6 +6001,9 @@ type ConfigRollbackRequest struct {
 	Comment         string `protobuf:"bytes,7,opt,name=comment,proto3" json:"comment,omitempty"`
 	// As in ConfigPublishRequest.
 	KeepProtection bool `protobuf:"varint,8,opt,name=keep_protection,json=keepProtection,proto3" json:"keep_protection,omitempty"`
+	// Replaces the labels and the description of that version. With the newest version, this edits them for a secret without
+	// revealing it. A member below feature level 15 may ignore it.
+	Details *ConfigDetails `protobuf:"bytes,9,opt,name=details,proto3,oneof" json:"details,omitempty"`
 	// As in ConfigPublishRequest.
 	OverrideReason string `protobuf:"bytes,15,opt,name=override_reason,json=overrideReason,proto3" json:"override_reason,omitempty"`
 	// As in ConfigPublishRequest.
@@ -5958,7 +6014,7 @@ type ConfigRollbackRequest struct {
 
 func (x *ConfigRollbackRequest) Reset() {
 	*x = ConfigRollbackRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[58]
+	mi := &file_store_v1_config_proto_msgTypes[59]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -5970,7 +6026,7 @@ func (x *ConfigRollbackRequest) String() string {
 func (*ConfigRollbackRequest) ProtoMessage() {}
 
 func (x *ConfigRollbackRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[58]
+	mi := &file_store_v1_config_proto_msgTypes[59]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -5983,7 +6039,7 @@ func (x *ConfigRollbackRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigRollbackRequest.ProtoReflect.Descriptor instead.
 func (*ConfigRollbackRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{58}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{59}
 }
 
 func (x *ConfigRollbackRequest) GetNamespace() string {
@@ -6042,6 +6098,13 @@ func (x *ConfigRollbackRequest) GetKeepProtection() bool {
 	return false
 }
 
+func (x *ConfigRollbackRequest) GetDetails() *ConfigDetails {
+	if x != nil {
+		return x.Details
+	}
+	return nil
+}
+
 func (x *ConfigRollbackRequest) GetOverrideReason() string {
 	if x != nil {
 		return x.OverrideReason
@@ -6069,7 +6132,7 @@ type ConfigRetention struct {
 
 func (x *ConfigRetention) Reset() {
 	*x = ConfigRetention{}
-	mi := &file_store_v1_config_proto_msgTypes[59]
+	mi := &file_store_v1_config_proto_msgTypes[60]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6081,7 +6144,7 @@ func (x *ConfigRetention) String() string {
 func (*ConfigRetention) ProtoMessage() {}
 
 func (x *ConfigRetention) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[59]
+	mi := &file_store_v1_config_proto_msgTypes[60]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6094,7 +6157,7 @@ func (x *ConfigRetention) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigRetention.ProtoReflect.Descriptor instead.
 func (*ConfigRetention) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{59}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{60}
 }
 
 func (x *ConfigRetention) GetMaxVersions() int32 {
@@ -6131,7 +6194,7 @@ type ConfigSetRetentionRequest struct {
 
 func (x *ConfigSetRetentionRequest) Reset() {
 	*x = ConfigSetRetentionRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[60]
+	mi := &file_store_v1_config_proto_msgTypes[61]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6143,7 +6206,7 @@ func (x *ConfigSetRetentionRequest) String() string {
 func (*ConfigSetRetentionRequest) ProtoMessage() {}
 
 func (x *ConfigSetRetentionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[60]
+	mi := &file_store_v1_config_proto_msgTypes[61]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6156,7 +6219,7 @@ func (x *ConfigSetRetentionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSetRetentionRequest.ProtoReflect.Descriptor instead.
 func (*ConfigSetRetentionRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{60}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{61}
 }
 
 func (x *ConfigSetRetentionRequest) GetNamespace() string {
@@ -6210,7 +6273,7 @@ type ConfigSetRetentionResponse struct {
 
 func (x *ConfigSetRetentionResponse) Reset() {
 	*x = ConfigSetRetentionResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[61]
+	mi := &file_store_v1_config_proto_msgTypes[62]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6222,7 +6285,7 @@ func (x *ConfigSetRetentionResponse) String() string {
 func (*ConfigSetRetentionResponse) ProtoMessage() {}
 
 func (x *ConfigSetRetentionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[61]
+	mi := &file_store_v1_config_proto_msgTypes[62]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6235,7 +6298,7 @@ func (x *ConfigSetRetentionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSetRetentionResponse.ProtoReflect.Descriptor instead.
 func (*ConfigSetRetentionResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{61}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{62}
 }
 
 func (x *ConfigSetRetentionResponse) GetHeader() *ResponseHeader {
@@ -6264,7 +6327,7 @@ type ConfigSchema struct {
 
 func (x *ConfigSchema) Reset() {
 	*x = ConfigSchema{}
-	mi := &file_store_v1_config_proto_msgTypes[62]
+	mi := &file_store_v1_config_proto_msgTypes[63]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6276,7 +6339,7 @@ func (x *ConfigSchema) String() string {
 func (*ConfigSchema) ProtoMessage() {}
 
 func (x *ConfigSchema) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[62]
+	mi := &file_store_v1_config_proto_msgTypes[63]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6289,7 +6352,7 @@ func (x *ConfigSchema) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSchema.ProtoReflect.Descriptor instead.
 func (*ConfigSchema) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{62}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{63}
 }
 
 func (x *ConfigSchema) GetGroup() string {
@@ -6355,7 +6418,7 @@ type ConfigViolation struct {
 
 func (x *ConfigViolation) Reset() {
 	*x = ConfigViolation{}
-	mi := &file_store_v1_config_proto_msgTypes[63]
+	mi := &file_store_v1_config_proto_msgTypes[64]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6367,7 +6430,7 @@ func (x *ConfigViolation) String() string {
 func (*ConfigViolation) ProtoMessage() {}
 
 func (x *ConfigViolation) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[63]
+	mi := &file_store_v1_config_proto_msgTypes[64]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6380,7 +6443,7 @@ func (x *ConfigViolation) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigViolation.ProtoReflect.Descriptor instead.
 func (*ConfigViolation) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{63}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{64}
 }
 
 func (x *ConfigViolation) GetKey() *ConfigKey {
@@ -6440,7 +6503,7 @@ type ConfigSetSchemaRequest struct {
 
 func (x *ConfigSetSchemaRequest) Reset() {
 	*x = ConfigSetSchemaRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[64]
+	mi := &file_store_v1_config_proto_msgTypes[65]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6452,7 +6515,7 @@ func (x *ConfigSetSchemaRequest) String() string {
 func (*ConfigSetSchemaRequest) ProtoMessage() {}
 
 func (x *ConfigSetSchemaRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[64]
+	mi := &file_store_v1_config_proto_msgTypes[65]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6465,7 +6528,7 @@ func (x *ConfigSetSchemaRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSetSchemaRequest.ProtoReflect.Descriptor instead.
 func (*ConfigSetSchemaRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{64}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{65}
 }
 
 func (x *ConfigSetSchemaRequest) GetNamespace() string {
@@ -6565,7 +6628,7 @@ type ConfigSetSchemaResponse struct {
 
 func (x *ConfigSetSchemaResponse) Reset() {
 	*x = ConfigSetSchemaResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[65]
+	mi := &file_store_v1_config_proto_msgTypes[66]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6577,7 +6640,7 @@ func (x *ConfigSetSchemaResponse) String() string {
 func (*ConfigSetSchemaResponse) ProtoMessage() {}
 
 func (x *ConfigSetSchemaResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[65]
+	mi := &file_store_v1_config_proto_msgTypes[66]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6590,7 +6653,7 @@ func (x *ConfigSetSchemaResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSetSchemaResponse.ProtoReflect.Descriptor instead.
 func (*ConfigSetSchemaResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{65}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{66}
 }
 
 func (x *ConfigSetSchemaResponse) GetHeader() *ResponseHeader {
@@ -6633,7 +6696,7 @@ type ConfigDeleteSchemaRequest struct {
 
 func (x *ConfigDeleteSchemaRequest) Reset() {
 	*x = ConfigDeleteSchemaRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[66]
+	mi := &file_store_v1_config_proto_msgTypes[67]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6645,7 +6708,7 @@ func (x *ConfigDeleteSchemaRequest) String() string {
 func (*ConfigDeleteSchemaRequest) ProtoMessage() {}
 
 func (x *ConfigDeleteSchemaRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[66]
+	mi := &file_store_v1_config_proto_msgTypes[67]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6658,7 +6721,7 @@ func (x *ConfigDeleteSchemaRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigDeleteSchemaRequest.ProtoReflect.Descriptor instead.
 func (*ConfigDeleteSchemaRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{66}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{67}
 }
 
 func (x *ConfigDeleteSchemaRequest) GetNamespace() string {
@@ -6712,7 +6775,7 @@ type ConfigDeleteSchemaResponse struct {
 
 func (x *ConfigDeleteSchemaResponse) Reset() {
 	*x = ConfigDeleteSchemaResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[67]
+	mi := &file_store_v1_config_proto_msgTypes[68]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6724,7 +6787,7 @@ func (x *ConfigDeleteSchemaResponse) String() string {
 func (*ConfigDeleteSchemaResponse) ProtoMessage() {}
 
 func (x *ConfigDeleteSchemaResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[67]
+	mi := &file_store_v1_config_proto_msgTypes[68]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6737,7 +6800,7 @@ func (x *ConfigDeleteSchemaResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigDeleteSchemaResponse.ProtoReflect.Descriptor instead.
 func (*ConfigDeleteSchemaResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{67}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{68}
 }
 
 func (x *ConfigDeleteSchemaResponse) GetHeader() *ResponseHeader {
@@ -6753,14 +6816,16 @@ type ConfigListSchemasRequest struct {
 	Namespace string       `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
 	Read      *ReadOptions `protobuf:"bytes,2,opt,name=read,proto3" json:"read,omitempty"`
 	// Only this group; empty means all.
-	Group         string `protobuf:"bytes,3,opt,name=group,proto3" json:"group,omitempty"`
+	Group string `protobuf:"bytes,3,opt,name=group,proto3" json:"group,omitempty"`
+	// Leaves out the schemas that the caller may not read. A caller that may read none of the requested names is still denied.
+	ReadableOnly  bool `protobuf:"varint,4,opt,name=readable_only,json=readableOnly,proto3" json:"readable_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigListSchemasRequest) Reset() {
 	*x = ConfigListSchemasRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[68]
+	mi := &file_store_v1_config_proto_msgTypes[69]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6772,7 +6837,7 @@ func (x *ConfigListSchemasRequest) String() string {
 func (*ConfigListSchemasRequest) ProtoMessage() {}
 
 func (x *ConfigListSchemasRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[68]
+	mi := &file_store_v1_config_proto_msgTypes[69]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6785,7 +6850,7 @@ func (x *ConfigListSchemasRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigListSchemasRequest.ProtoReflect.Descriptor instead.
 func (*ConfigListSchemasRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{68}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{69}
 }
 
 func (x *ConfigListSchemasRequest) GetNamespace() string {
@@ -6809,6 +6874,13 @@ func (x *ConfigListSchemasRequest) GetGroup() string {
 	return ""
 }
 
+func (x *ConfigListSchemasRequest) GetReadableOnly() bool {
+	if x != nil {
+		return x.ReadableOnly
+	}
+	return false
+}
+
 type ConfigListSchemasResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Header        *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
@@ -6819,7 +6891,7 @@ type ConfigListSchemasResponse struct {
 
 func (x *ConfigListSchemasResponse) Reset() {
 	*x = ConfigListSchemasResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[69]
+	mi := &file_store_v1_config_proto_msgTypes[70]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6831,7 +6903,7 @@ func (x *ConfigListSchemasResponse) String() string {
 func (*ConfigListSchemasResponse) ProtoMessage() {}
 
 func (x *ConfigListSchemasResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[69]
+	mi := &file_store_v1_config_proto_msgTypes[70]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6844,7 +6916,7 @@ func (x *ConfigListSchemasResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigListSchemasResponse.ProtoReflect.Descriptor instead.
 func (*ConfigListSchemasResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{69}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{70}
 }
 
 func (x *ConfigListSchemasResponse) GetHeader() *ResponseHeader {
@@ -6881,7 +6953,7 @@ type ConfigGrayRule struct {
 
 func (x *ConfigGrayRule) Reset() {
 	*x = ConfigGrayRule{}
-	mi := &file_store_v1_config_proto_msgTypes[70]
+	mi := &file_store_v1_config_proto_msgTypes[71]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6893,7 +6965,7 @@ func (x *ConfigGrayRule) String() string {
 func (*ConfigGrayRule) ProtoMessage() {}
 
 func (x *ConfigGrayRule) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[70]
+	mi := &file_store_v1_config_proto_msgTypes[71]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6906,7 +6978,7 @@ func (x *ConfigGrayRule) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigGrayRule.ProtoReflect.Descriptor instead.
 func (*ConfigGrayRule) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{70}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{71}
 }
 
 func (x *ConfigGrayRule) GetInstances() []string {
@@ -6965,7 +7037,7 @@ type ConfigGray struct {
 
 func (x *ConfigGray) Reset() {
 	*x = ConfigGray{}
-	mi := &file_store_v1_config_proto_msgTypes[71]
+	mi := &file_store_v1_config_proto_msgTypes[72]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -6977,7 +7049,7 @@ func (x *ConfigGray) String() string {
 func (*ConfigGray) ProtoMessage() {}
 
 func (x *ConfigGray) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[71]
+	mi := &file_store_v1_config_proto_msgTypes[72]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -6990,7 +7062,7 @@ func (x *ConfigGray) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigGray.ProtoReflect.Descriptor instead.
 func (*ConfigGray) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{71}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{72}
 }
 
 func (x *ConfigGray) GetKey() *ConfigKey {
@@ -7106,7 +7178,7 @@ type ConfigStartGrayRequest struct {
 
 func (x *ConfigStartGrayRequest) Reset() {
 	*x = ConfigStartGrayRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[72]
+	mi := &file_store_v1_config_proto_msgTypes[73]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7118,7 +7190,7 @@ func (x *ConfigStartGrayRequest) String() string {
 func (*ConfigStartGrayRequest) ProtoMessage() {}
 
 func (x *ConfigStartGrayRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[72]
+	mi := &file_store_v1_config_proto_msgTypes[73]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7131,7 +7203,7 @@ func (x *ConfigStartGrayRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigStartGrayRequest.ProtoReflect.Descriptor instead.
 func (*ConfigStartGrayRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{72}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{73}
 }
 
 func (x *ConfigStartGrayRequest) GetNamespace() string {
@@ -7248,7 +7320,7 @@ type ConfigEndGrayRequest struct {
 
 func (x *ConfigEndGrayRequest) Reset() {
 	*x = ConfigEndGrayRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[73]
+	mi := &file_store_v1_config_proto_msgTypes[74]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7260,7 +7332,7 @@ func (x *ConfigEndGrayRequest) String() string {
 func (*ConfigEndGrayRequest) ProtoMessage() {}
 
 func (x *ConfigEndGrayRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[73]
+	mi := &file_store_v1_config_proto_msgTypes[74]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7273,7 +7345,7 @@ func (x *ConfigEndGrayRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigEndGrayRequest.ProtoReflect.Descriptor instead.
 func (*ConfigEndGrayRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{73}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{74}
 }
 
 func (x *ConfigEndGrayRequest) GetNamespace() string {
@@ -7354,7 +7426,7 @@ type ConfigGrayResponse struct {
 
 func (x *ConfigGrayResponse) Reset() {
 	*x = ConfigGrayResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[74]
+	mi := &file_store_v1_config_proto_msgTypes[75]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7366,7 +7438,7 @@ func (x *ConfigGrayResponse) String() string {
 func (*ConfigGrayResponse) ProtoMessage() {}
 
 func (x *ConfigGrayResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[74]
+	mi := &file_store_v1_config_proto_msgTypes[75]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7379,7 +7451,7 @@ func (x *ConfigGrayResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigGrayResponse.ProtoReflect.Descriptor instead.
 func (*ConfigGrayResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{74}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{75}
 }
 
 func (x *ConfigGrayResponse) GetHeader() *ResponseHeader {
@@ -7416,14 +7488,16 @@ type ConfigListGraysRequest struct {
 	Namespace string       `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
 	Read      *ReadOptions `protobuf:"bytes,2,opt,name=read,proto3" json:"read,omitempty"`
 	// Only this group; empty means all.
-	Group         string `protobuf:"bytes,3,opt,name=group,proto3" json:"group,omitempty"`
+	Group string `protobuf:"bytes,3,opt,name=group,proto3" json:"group,omitempty"`
+	// Leaves out the releases that the caller may not read. A caller that may read none of the requested names is still denied.
+	ReadableOnly  bool `protobuf:"varint,4,opt,name=readable_only,json=readableOnly,proto3" json:"readable_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *ConfigListGraysRequest) Reset() {
 	*x = ConfigListGraysRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[75]
+	mi := &file_store_v1_config_proto_msgTypes[76]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7435,7 +7509,7 @@ func (x *ConfigListGraysRequest) String() string {
 func (*ConfigListGraysRequest) ProtoMessage() {}
 
 func (x *ConfigListGraysRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[75]
+	mi := &file_store_v1_config_proto_msgTypes[76]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7448,7 +7522,7 @@ func (x *ConfigListGraysRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigListGraysRequest.ProtoReflect.Descriptor instead.
 func (*ConfigListGraysRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{75}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{76}
 }
 
 func (x *ConfigListGraysRequest) GetNamespace() string {
@@ -7472,6 +7546,13 @@ func (x *ConfigListGraysRequest) GetGroup() string {
 	return ""
 }
 
+func (x *ConfigListGraysRequest) GetReadableOnly() bool {
+	if x != nil {
+		return x.ReadableOnly
+	}
+	return false
+}
+
 type ConfigListGraysResponse struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Header        *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
@@ -7482,7 +7563,7 @@ type ConfigListGraysResponse struct {
 
 func (x *ConfigListGraysResponse) Reset() {
 	*x = ConfigListGraysResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[76]
+	mi := &file_store_v1_config_proto_msgTypes[77]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7494,7 +7575,7 @@ func (x *ConfigListGraysResponse) String() string {
 func (*ConfigListGraysResponse) ProtoMessage() {}
 
 func (x *ConfigListGraysResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[76]
+	mi := &file_store_v1_config_proto_msgTypes[77]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7507,7 +7588,7 @@ func (x *ConfigListGraysResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigListGraysResponse.ProtoReflect.Descriptor instead.
 func (*ConfigListGraysResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{76}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{77}
 }
 
 func (x *ConfigListGraysResponse) GetHeader() *ResponseHeader {
@@ -7535,7 +7616,7 @@ type ConfigReceiptsRequest struct {
 
 func (x *ConfigReceiptsRequest) Reset() {
 	*x = ConfigReceiptsRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[77]
+	mi := &file_store_v1_config_proto_msgTypes[78]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7547,7 +7628,7 @@ func (x *ConfigReceiptsRequest) String() string {
 func (*ConfigReceiptsRequest) ProtoMessage() {}
 
 func (x *ConfigReceiptsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[77]
+	mi := &file_store_v1_config_proto_msgTypes[78]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7560,7 +7641,7 @@ func (x *ConfigReceiptsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigReceiptsRequest.ProtoReflect.Descriptor instead.
 func (*ConfigReceiptsRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{77}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{78}
 }
 
 func (x *ConfigReceiptsRequest) GetNamespace() string {
@@ -7594,7 +7675,7 @@ type ConfigReceiptsResponse struct {
 
 func (x *ConfigReceiptsResponse) Reset() {
 	*x = ConfigReceiptsResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[78]
+	mi := &file_store_v1_config_proto_msgTypes[79]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7606,7 +7687,7 @@ func (x *ConfigReceiptsResponse) String() string {
 func (*ConfigReceiptsResponse) ProtoMessage() {}
 
 func (x *ConfigReceiptsResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[78]
+	mi := &file_store_v1_config_proto_msgTypes[79]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7619,7 +7700,7 @@ func (x *ConfigReceiptsResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigReceiptsResponse.ProtoReflect.Descriptor instead.
 func (*ConfigReceiptsResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{78}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{79}
 }
 
 func (x *ConfigReceiptsResponse) GetHeader() *ResponseHeader {
@@ -7685,7 +7766,7 @@ type ConfigReceipt struct {
 
 func (x *ConfigReceipt) Reset() {
 	*x = ConfigReceipt{}
-	mi := &file_store_v1_config_proto_msgTypes[79]
+	mi := &file_store_v1_config_proto_msgTypes[80]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7697,7 +7778,7 @@ func (x *ConfigReceipt) String() string {
 func (*ConfigReceipt) ProtoMessage() {}
 
 func (x *ConfigReceipt) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[79]
+	mi := &file_store_v1_config_proto_msgTypes[80]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7710,7 +7791,7 @@ func (x *ConfigReceipt) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigReceipt.ProtoReflect.Descriptor instead.
 func (*ConfigReceipt) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{79}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{80}
 }
 
 func (x *ConfigReceipt) GetInstance() *ConfigInstance {
@@ -7789,7 +7870,7 @@ type ConfigSubscribeRequest struct {
 
 func (x *ConfigSubscribeRequest) Reset() {
 	*x = ConfigSubscribeRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[80]
+	mi := &file_store_v1_config_proto_msgTypes[81]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7801,7 +7882,7 @@ func (x *ConfigSubscribeRequest) String() string {
 func (*ConfigSubscribeRequest) ProtoMessage() {}
 
 func (x *ConfigSubscribeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[80]
+	mi := &file_store_v1_config_proto_msgTypes[81]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7814,7 +7895,7 @@ func (x *ConfigSubscribeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSubscribeRequest.ProtoReflect.Descriptor instead.
 func (*ConfigSubscribeRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{80}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{81}
 }
 
 func (x *ConfigSubscribeRequest) GetRequest() isConfigSubscribeRequest_Request {
@@ -7907,7 +7988,7 @@ type ConfigSubscription struct {
 
 func (x *ConfigSubscription) Reset() {
 	*x = ConfigSubscription{}
-	mi := &file_store_v1_config_proto_msgTypes[81]
+	mi := &file_store_v1_config_proto_msgTypes[82]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -7919,7 +8000,7 @@ func (x *ConfigSubscription) String() string {
 func (*ConfigSubscription) ProtoMessage() {}
 
 func (x *ConfigSubscription) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[81]
+	mi := &file_store_v1_config_proto_msgTypes[82]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -7932,7 +8013,7 @@ func (x *ConfigSubscription) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSubscription.ProtoReflect.Descriptor instead.
 func (*ConfigSubscription) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{81}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{82}
 }
 
 func (x *ConfigSubscription) GetNamespace() string {
@@ -8024,7 +8105,7 @@ type ConfigKnown struct {
 
 func (x *ConfigKnown) Reset() {
 	*x = ConfigKnown{}
-	mi := &file_store_v1_config_proto_msgTypes[82]
+	mi := &file_store_v1_config_proto_msgTypes[83]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8036,7 +8117,7 @@ func (x *ConfigKnown) String() string {
 func (*ConfigKnown) ProtoMessage() {}
 
 func (x *ConfigKnown) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[82]
+	mi := &file_store_v1_config_proto_msgTypes[83]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8049,7 +8130,7 @@ func (x *ConfigKnown) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigKnown.ProtoReflect.Descriptor instead.
 func (*ConfigKnown) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{82}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{83}
 }
 
 func (x *ConfigKnown) GetKey() *ConfigKey {
@@ -8089,7 +8170,7 @@ type ConfigAck struct {
 
 func (x *ConfigAck) Reset() {
 	*x = ConfigAck{}
-	mi := &file_store_v1_config_proto_msgTypes[83]
+	mi := &file_store_v1_config_proto_msgTypes[84]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8101,7 +8182,7 @@ func (x *ConfigAck) String() string {
 func (*ConfigAck) ProtoMessage() {}
 
 func (x *ConfigAck) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[83]
+	mi := &file_store_v1_config_proto_msgTypes[84]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8114,7 +8195,7 @@ func (x *ConfigAck) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigAck.ProtoReflect.Descriptor instead.
 func (*ConfigAck) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{83}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{84}
 }
 
 func (x *ConfigAck) GetKey() *ConfigKey {
@@ -8158,7 +8239,7 @@ type ConfigAcknowledgeRequest struct {
 
 func (x *ConfigAcknowledgeRequest) Reset() {
 	*x = ConfigAcknowledgeRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[84]
+	mi := &file_store_v1_config_proto_msgTypes[85]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8170,7 +8251,7 @@ func (x *ConfigAcknowledgeRequest) String() string {
 func (*ConfigAcknowledgeRequest) ProtoMessage() {}
 
 func (x *ConfigAcknowledgeRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[84]
+	mi := &file_store_v1_config_proto_msgTypes[85]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8183,7 +8264,7 @@ func (x *ConfigAcknowledgeRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigAcknowledgeRequest.ProtoReflect.Descriptor instead.
 func (*ConfigAcknowledgeRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{84}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{85}
 }
 
 func (x *ConfigAcknowledgeRequest) GetNamespace() string {
@@ -8216,7 +8297,7 @@ type ConfigAcknowledgeResponse struct {
 
 func (x *ConfigAcknowledgeResponse) Reset() {
 	*x = ConfigAcknowledgeResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[85]
+	mi := &file_store_v1_config_proto_msgTypes[86]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8228,7 +8309,7 @@ func (x *ConfigAcknowledgeResponse) String() string {
 func (*ConfigAcknowledgeResponse) ProtoMessage() {}
 
 func (x *ConfigAcknowledgeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[85]
+	mi := &file_store_v1_config_proto_msgTypes[86]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8241,7 +8322,7 @@ func (x *ConfigAcknowledgeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigAcknowledgeResponse.ProtoReflect.Descriptor instead.
 func (*ConfigAcknowledgeResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{85}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{86}
 }
 
 func (x *ConfigAcknowledgeResponse) GetHeader() *ResponseHeader {
@@ -8259,7 +8340,7 @@ type ConfigRotateKeyRequest struct {
 
 func (x *ConfigRotateKeyRequest) Reset() {
 	*x = ConfigRotateKeyRequest{}
-	mi := &file_store_v1_config_proto_msgTypes[86]
+	mi := &file_store_v1_config_proto_msgTypes[87]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8271,7 +8352,7 @@ func (x *ConfigRotateKeyRequest) String() string {
 func (*ConfigRotateKeyRequest) ProtoMessage() {}
 
 func (x *ConfigRotateKeyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[86]
+	mi := &file_store_v1_config_proto_msgTypes[87]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8284,7 +8365,7 @@ func (x *ConfigRotateKeyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigRotateKeyRequest.ProtoReflect.Descriptor instead.
 func (*ConfigRotateKeyRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{86}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{87}
 }
 
 type ConfigRotateKeyResponse struct {
@@ -8300,7 +8381,7 @@ type ConfigRotateKeyResponse struct {
 
 func (x *ConfigRotateKeyResponse) Reset() {
 	*x = ConfigRotateKeyResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[87]
+	mi := &file_store_v1_config_proto_msgTypes[88]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8312,7 +8393,7 @@ func (x *ConfigRotateKeyResponse) String() string {
 func (*ConfigRotateKeyResponse) ProtoMessage() {}
 
 func (x *ConfigRotateKeyResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[87]
+	mi := &file_store_v1_config_proto_msgTypes[88]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8325,7 +8406,7 @@ func (x *ConfigRotateKeyResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigRotateKeyResponse.ProtoReflect.Descriptor instead.
 func (*ConfigRotateKeyResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{87}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{88}
 }
 
 func (x *ConfigRotateKeyResponse) GetHeader() *ResponseHeader {
@@ -8375,7 +8456,7 @@ type ConfigSubscribeResponse struct {
 
 func (x *ConfigSubscribeResponse) Reset() {
 	*x = ConfigSubscribeResponse{}
-	mi := &file_store_v1_config_proto_msgTypes[88]
+	mi := &file_store_v1_config_proto_msgTypes[89]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8387,7 +8468,7 @@ func (x *ConfigSubscribeResponse) String() string {
 func (*ConfigSubscribeResponse) ProtoMessage() {}
 
 func (x *ConfigSubscribeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[88]
+	mi := &file_store_v1_config_proto_msgTypes[89]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8400,7 +8481,7 @@ func (x *ConfigSubscribeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigSubscribeResponse.ProtoReflect.Descriptor instead.
 func (*ConfigSubscribeResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{88}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{89}
 }
 
 func (x *ConfigSubscribeResponse) GetHeader() *ResponseHeader {
@@ -8466,7 +8547,7 @@ type ConfigChange struct {
 
 func (x *ConfigChange) Reset() {
 	*x = ConfigChange{}
-	mi := &file_store_v1_config_proto_msgTypes[89]
+	mi := &file_store_v1_config_proto_msgTypes[90]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8478,7 +8559,7 @@ func (x *ConfigChange) String() string {
 func (*ConfigChange) ProtoMessage() {}
 
 func (x *ConfigChange) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[89]
+	mi := &file_store_v1_config_proto_msgTypes[90]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8491,7 +8572,7 @@ func (x *ConfigChange) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigChange.ProtoReflect.Descriptor instead.
 func (*ConfigChange) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{89}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{90}
 }
 
 func (x *ConfigChange) GetEntry() *ConfigEntry {
@@ -8535,7 +8616,7 @@ type ConfigUnresolved struct {
 
 func (x *ConfigUnresolved) Reset() {
 	*x = ConfigUnresolved{}
-	mi := &file_store_v1_config_proto_msgTypes[90]
+	mi := &file_store_v1_config_proto_msgTypes[91]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -8547,7 +8628,7 @@ func (x *ConfigUnresolved) String() string {
 func (*ConfigUnresolved) ProtoMessage() {}
 
 func (x *ConfigUnresolved) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_config_proto_msgTypes[90]
+	mi := &file_store_v1_config_proto_msgTypes[91]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -8560,7 +8641,7 @@ func (x *ConfigUnresolved) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ConfigUnresolved.ProtoReflect.Descriptor instead.
 func (*ConfigUnresolved) Descriptor() ([]byte, []int) {
-	return file_store_v1_config_proto_rawDescGZIP(), []int{90}
+	return file_store_v1_config_proto_rawDescGZIP(), []int{91}
 }
 
 func (x *ConfigUnresolved) GetCode() string {
@@ -8727,7 +8808,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12+\n" +
 	"\x05entry\x18\x02 \x01(\v2\x15.store.v1.ConfigEntryR\x05entry\x12%\n" +
 	"\x0enewest_version\x18\x03 \x01(\x03R\rnewestVersion\x12!\n" +
-	"\fgray_version\x18\x04 \x01(\x03R\vgrayVersion\"\xb8\x03\n" +
+	"\fgray_version\x18\x04 \x01(\x03R\vgrayVersion\"\xdd\x03\n" +
 	"\x11ConfigListRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12)\n" +
 	"\x04read\x18\x02 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\x12\x14\n" +
@@ -8740,7 +8821,8 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\adeleted\x18\b \x01(\bR\adeleted\x12\x1a\n" +
 	"\brevision\x18\t \x01(\x03R\brevision\x12!\n" +
 	"\fwith_content\x18\n" +
-	" \x01(\bR\vwithContent\x1a9\n" +
+	" \x01(\bR\vwithContent\x12#\n" +
+	"\rreadable_only\x18\v \x01(\bR\freadableOnly\x1a9\n" +
 	"\vLabelsEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
 	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01B\b\n" +
@@ -8775,7 +8857,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x17ConfigReferencesRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12)\n" +
 	"\x04read\x18\x02 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\x12%\n" +
-	"\x03key\x18\x03 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\"\xf0\x02\n" +
+	"\x03key\x18\x03 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\"\xc7\x02\n" +
 	"\x18ConfigReferencesResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12-\n" +
 	"\x04uses\x18\x02 \x03(\v2\x19.store.v1.ConfigReferenceR\x04uses\x12#\n" +
@@ -8784,8 +8866,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\fhidden_users\x18\x05 \x01(\x05R\vhiddenUsers\x12\x12\n" +
 	"\x04more\x18\x06 \x01(\bR\x04more\x12\x18\n" +
 	"\aproblem\x18\a \x01(\tR\aproblem\x12%\n" +
-	"\x0eneeds_approval\x18\b \x01(\bR\rneedsApproval\x12'\n" +
-	"\x0fcanary_approved\x18\t \x01(\bR\x0ecanaryApproved\"\x96\x01\n" +
+	"\x0eneeds_approval\x18\b \x01(\bR\rneedsApproval\"\x96\x01\n" +
 	"\x0fConfigReference\x12\x14\n" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12#\n" +
@@ -9113,7 +9194,13 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\ffrom_version\x18\x05 \x01(\x03R\vfromVersion\x12\x1d\n" +
 	"\n" +
 	"to_version\x18\x06 \x01(\x03R\ttoVersion\x12\x16\n" +
-	"\x06masked\x18\a \x01(\bR\x06masked\"\xa2\x03\n" +
+	"\x06masked\x18\a \x01(\bR\x06masked\"\xa9\x01\n" +
+	"\rConfigDetails\x12;\n" +
+	"\x06labels\x18\x01 \x03(\v2#.store.v1.ConfigDetails.LabelsEntryR\x06labels\x12 \n" +
+	"\vdescription\x18\x02 \x01(\tR\vdescription\x1a9\n" +
+	"\vLabelsEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xe6\x03\n" +
 	"\x15ConfigRollbackRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x12%\n" +
@@ -9123,12 +9210,15 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x10expected_version\x18\x05 \x01(\x03H\x01R\x0fexpectedVersion\x88\x01\x01\x12\x16\n" +
 	"\x06author\x18\x06 \x01(\tR\x06author\x12\x18\n" +
 	"\acomment\x18\a \x01(\tR\acomment\x12'\n" +
-	"\x0fkeep_protection\x18\b \x01(\bR\x0ekeepProtection\x12'\n" +
+	"\x0fkeep_protection\x18\b \x01(\bR\x0ekeepProtection\x126\n" +
+	"\adetails\x18\t \x01(\v2\x17.store.v1.ConfigDetailsH\x02R\adetails\x88\x01\x01\x12'\n" +
 	"\x0foverride_reason\x18\x0f \x01(\tR\x0eoverrideReason\x12\x14\n" +
 	"\x05allow\x18\x10 \x03(\tR\x05allowB\f\n" +
 	"\n" +
 	"_operationB\x13\n" +
-	"\x11_expected_version\"R\n" +
+	"\x11_expected_versionB\n" +
+	"\n" +
+	"\b_details\"R\n" +
 	"\x0fConfigRetention\x12!\n" +
 	"\fmax_versions\x18\x01 \x01(\x05R\vmaxVersions\x12\x1c\n" +
 	"\n" +
@@ -9192,11 +9282,12 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"_operationB\x14\n" +
 	"\x12_expected_revision\"N\n" +
 	"\x1aConfigDeleteSchemaResponse\x120\n" +
-	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\"y\n" +
+	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\"\x9e\x01\n" +
 	"\x18ConfigListSchemasRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12)\n" +
 	"\x04read\x18\x02 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\x12\x14\n" +
-	"\x05group\x18\x03 \x01(\tR\x05group\"\x7f\n" +
+	"\x05group\x18\x03 \x01(\tR\x05group\x12#\n" +
+	"\rreadable_only\x18\x04 \x01(\bR\freadableOnly\"\x7f\n" +
 	"\x19ConfigListSchemasResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x120\n" +
 	"\aschemas\x18\x02 \x03(\v2\x16.store.v1.ConfigSchemaR\aschemas\"\xd7\x01\n" +
@@ -9263,11 +9354,12 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x03R\aversion\x12%\n" +
 	"\x0enewest_version\x18\x03 \x01(\x03R\rnewestVersion\x12\x1a\n" +
-	"\bwarnings\x18\x04 \x03(\tR\bwarnings\"w\n" +
+	"\bwarnings\x18\x04 \x03(\tR\bwarnings\"\x9c\x01\n" +
 	"\x16ConfigListGraysRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12)\n" +
 	"\x04read\x18\x02 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\x12\x14\n" +
-	"\x05group\x18\x03 \x01(\tR\x05group\"w\n" +
+	"\x05group\x18\x03 \x01(\tR\x05group\x12#\n" +
+	"\rreadable_only\x18\x04 \x01(\bR\freadableOnly\"w\n" +
 	"\x17ConfigListGraysResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12*\n" +
 	"\x05grays\x18\x02 \x03(\v2\x14.store.v1.ConfigGrayR\x05grays\"\\\n" +
@@ -9425,7 +9517,7 @@ func file_store_v1_config_proto_rawDescGZIP() []byte {
 }
 
 var file_store_v1_config_proto_enumTypes = make([]protoimpl.EnumInfo, 8)
-var file_store_v1_config_proto_msgTypes = make([]protoimpl.MessageInfo, 96)
+var file_store_v1_config_proto_msgTypes = make([]protoimpl.MessageInfo, 98)
 var file_store_v1_config_proto_goTypes = []any{
 	(ConfigType)(0),                    // 0: store.v1.ConfigType
 	(ConfigCause)(0),                   // 1: store.v1.ConfigCause
@@ -9493,52 +9585,54 @@ var file_store_v1_config_proto_goTypes = []any{
 	(*ConfigHistoryResponse)(nil),      // 63: store.v1.ConfigHistoryResponse
 	(*ConfigDiffRequest)(nil),          // 64: store.v1.ConfigDiffRequest
 	(*ConfigDiffResponse)(nil),         // 65: store.v1.ConfigDiffResponse
-	(*ConfigRollbackRequest)(nil),      // 66: store.v1.ConfigRollbackRequest
-	(*ConfigRetention)(nil),            // 67: store.v1.ConfigRetention
-	(*ConfigSetRetentionRequest)(nil),  // 68: store.v1.ConfigSetRetentionRequest
-	(*ConfigSetRetentionResponse)(nil), // 69: store.v1.ConfigSetRetentionResponse
-	(*ConfigSchema)(nil),               // 70: store.v1.ConfigSchema
-	(*ConfigViolation)(nil),            // 71: store.v1.ConfigViolation
-	(*ConfigSetSchemaRequest)(nil),     // 72: store.v1.ConfigSetSchemaRequest
-	(*ConfigSetSchemaResponse)(nil),    // 73: store.v1.ConfigSetSchemaResponse
-	(*ConfigDeleteSchemaRequest)(nil),  // 74: store.v1.ConfigDeleteSchemaRequest
-	(*ConfigDeleteSchemaResponse)(nil), // 75: store.v1.ConfigDeleteSchemaResponse
-	(*ConfigListSchemasRequest)(nil),   // 76: store.v1.ConfigListSchemasRequest
-	(*ConfigListSchemasResponse)(nil),  // 77: store.v1.ConfigListSchemasResponse
-	(*ConfigGrayRule)(nil),             // 78: store.v1.ConfigGrayRule
-	(*ConfigGray)(nil),                 // 79: store.v1.ConfigGray
-	(*ConfigStartGrayRequest)(nil),     // 80: store.v1.ConfigStartGrayRequest
-	(*ConfigEndGrayRequest)(nil),       // 81: store.v1.ConfigEndGrayRequest
-	(*ConfigGrayResponse)(nil),         // 82: store.v1.ConfigGrayResponse
-	(*ConfigListGraysRequest)(nil),     // 83: store.v1.ConfigListGraysRequest
-	(*ConfigListGraysResponse)(nil),    // 84: store.v1.ConfigListGraysResponse
-	(*ConfigReceiptsRequest)(nil),      // 85: store.v1.ConfigReceiptsRequest
-	(*ConfigReceiptsResponse)(nil),     // 86: store.v1.ConfigReceiptsResponse
-	(*ConfigReceipt)(nil),              // 87: store.v1.ConfigReceipt
-	(*ConfigSubscribeRequest)(nil),     // 88: store.v1.ConfigSubscribeRequest
-	(*ConfigSubscription)(nil),         // 89: store.v1.ConfigSubscription
-	(*ConfigKnown)(nil),                // 90: store.v1.ConfigKnown
-	(*ConfigAck)(nil),                  // 91: store.v1.ConfigAck
-	(*ConfigAcknowledgeRequest)(nil),   // 92: store.v1.ConfigAcknowledgeRequest
-	(*ConfigAcknowledgeResponse)(nil),  // 93: store.v1.ConfigAcknowledgeResponse
-	(*ConfigRotateKeyRequest)(nil),     // 94: store.v1.ConfigRotateKeyRequest
-	(*ConfigRotateKeyResponse)(nil),    // 95: store.v1.ConfigRotateKeyResponse
-	(*ConfigSubscribeResponse)(nil),    // 96: store.v1.ConfigSubscribeResponse
-	(*ConfigChange)(nil),               // 97: store.v1.ConfigChange
-	(*ConfigUnresolved)(nil),           // 98: store.v1.ConfigUnresolved
-	nil,                                // 99: store.v1.ConfigEntry.LabelsEntry
-	nil,                                // 100: store.v1.ConfigDraft.LabelsEntry
-	nil,                                // 101: store.v1.ConfigInstance.LabelsEntry
-	nil,                                // 102: store.v1.ConfigListRequest.LabelsEntry
-	nil,                                // 103: store.v1.ConfigGrayRule.LabelsEntry
-	(*OperationId)(nil),                // 104: store.v1.OperationId
-	(*ResponseHeader)(nil),             // 105: store.v1.ResponseHeader
-	(*ReadOptions)(nil),                // 106: store.v1.ReadOptions
+	(*ConfigDetails)(nil),              // 66: store.v1.ConfigDetails
+	(*ConfigRollbackRequest)(nil),      // 67: store.v1.ConfigRollbackRequest
+	(*ConfigRetention)(nil),            // 68: store.v1.ConfigRetention
+	(*ConfigSetRetentionRequest)(nil),  // 69: store.v1.ConfigSetRetentionRequest
+	(*ConfigSetRetentionResponse)(nil), // 70: store.v1.ConfigSetRetentionResponse
+	(*ConfigSchema)(nil),               // 71: store.v1.ConfigSchema
+	(*ConfigViolation)(nil),            // 72: store.v1.ConfigViolation
+	(*ConfigSetSchemaRequest)(nil),     // 73: store.v1.ConfigSetSchemaRequest
+	(*ConfigSetSchemaResponse)(nil),    // 74: store.v1.ConfigSetSchemaResponse
+	(*ConfigDeleteSchemaRequest)(nil),  // 75: store.v1.ConfigDeleteSchemaRequest
+	(*ConfigDeleteSchemaResponse)(nil), // 76: store.v1.ConfigDeleteSchemaResponse
+	(*ConfigListSchemasRequest)(nil),   // 77: store.v1.ConfigListSchemasRequest
+	(*ConfigListSchemasResponse)(nil),  // 78: store.v1.ConfigListSchemasResponse
+	(*ConfigGrayRule)(nil),             // 79: store.v1.ConfigGrayRule
+	(*ConfigGray)(nil),                 // 80: store.v1.ConfigGray
+	(*ConfigStartGrayRequest)(nil),     // 81: store.v1.ConfigStartGrayRequest
+	(*ConfigEndGrayRequest)(nil),       // 82: store.v1.ConfigEndGrayRequest
+	(*ConfigGrayResponse)(nil),         // 83: store.v1.ConfigGrayResponse
+	(*ConfigListGraysRequest)(nil),     // 84: store.v1.ConfigListGraysRequest
+	(*ConfigListGraysResponse)(nil),    // 85: store.v1.ConfigListGraysResponse
+	(*ConfigReceiptsRequest)(nil),      // 86: store.v1.ConfigReceiptsRequest
+	(*ConfigReceiptsResponse)(nil),     // 87: store.v1.ConfigReceiptsResponse
+	(*ConfigReceipt)(nil),              // 88: store.v1.ConfigReceipt
+	(*ConfigSubscribeRequest)(nil),     // 89: store.v1.ConfigSubscribeRequest
+	(*ConfigSubscription)(nil),         // 90: store.v1.ConfigSubscription
+	(*ConfigKnown)(nil),                // 91: store.v1.ConfigKnown
+	(*ConfigAck)(nil),                  // 92: store.v1.ConfigAck
+	(*ConfigAcknowledgeRequest)(nil),   // 93: store.v1.ConfigAcknowledgeRequest
+	(*ConfigAcknowledgeResponse)(nil),  // 94: store.v1.ConfigAcknowledgeResponse
+	(*ConfigRotateKeyRequest)(nil),     // 95: store.v1.ConfigRotateKeyRequest
+	(*ConfigRotateKeyResponse)(nil),    // 96: store.v1.ConfigRotateKeyResponse
+	(*ConfigSubscribeResponse)(nil),    // 97: store.v1.ConfigSubscribeResponse
+	(*ConfigChange)(nil),               // 98: store.v1.ConfigChange
+	(*ConfigUnresolved)(nil),           // 99: store.v1.ConfigUnresolved
+	nil,                                // 100: store.v1.ConfigEntry.LabelsEntry
+	nil,                                // 101: store.v1.ConfigDraft.LabelsEntry
+	nil,                                // 102: store.v1.ConfigInstance.LabelsEntry
+	nil,                                // 103: store.v1.ConfigListRequest.LabelsEntry
+	nil,                                // 104: store.v1.ConfigDetails.LabelsEntry
+	nil,                                // 105: store.v1.ConfigGrayRule.LabelsEntry
+	(*OperationId)(nil),                // 106: store.v1.OperationId
+	(*ResponseHeader)(nil),             // 107: store.v1.ResponseHeader
+	(*ReadOptions)(nil),                // 108: store.v1.ReadOptions
 }
 var file_store_v1_config_proto_depIdxs = []int32{
 	8,   // 0: store.v1.ConfigEntry.key:type_name -> store.v1.ConfigKey
 	0,   // 1: store.v1.ConfigEntry.type:type_name -> store.v1.ConfigType
-	99,  // 2: store.v1.ConfigEntry.labels:type_name -> store.v1.ConfigEntry.LabelsEntry
+	100, // 2: store.v1.ConfigEntry.labels:type_name -> store.v1.ConfigEntry.LabelsEntry
 	1,   // 3: store.v1.ConfigEntry.cause:type_name -> store.v1.ConfigCause
 	11,  // 4: store.v1.ConfigEntry.canary_steps:type_name -> store.v1.ConfigCanaryStep
 	0,   // 5: store.v1.ConfigEntry.text_type:type_name -> store.v1.ConfigType
@@ -9550,74 +9644,74 @@ var file_store_v1_config_proto_depIdxs = []int32{
 	12,  // 11: store.v1.ConfigCanaryStep.review:type_name -> store.v1.ConfigReview
 	8,   // 12: store.v1.ConfigDraft.key:type_name -> store.v1.ConfigKey
 	0,   // 13: store.v1.ConfigDraft.type:type_name -> store.v1.ConfigType
-	100, // 14: store.v1.ConfigDraft.labels:type_name -> store.v1.ConfigDraft.LabelsEntry
+	101, // 14: store.v1.ConfigDraft.labels:type_name -> store.v1.ConfigDraft.LabelsEntry
 	0,   // 15: store.v1.ConfigDraft.guessed_type:type_name -> store.v1.ConfigType
 	0,   // 16: store.v1.ConfigDraft.secret_type:type_name -> store.v1.ConfigType
-	104, // 17: store.v1.ConfigPublishRequest.operation:type_name -> store.v1.OperationId
+	106, // 17: store.v1.ConfigPublishRequest.operation:type_name -> store.v1.OperationId
 	13,  // 18: store.v1.ConfigPublishRequest.drafts:type_name -> store.v1.ConfigDraft
-	70,  // 19: store.v1.ConfigPublishRequest.assumed_schemas:type_name -> store.v1.ConfigSchema
+	71,  // 19: store.v1.ConfigPublishRequest.assumed_schemas:type_name -> store.v1.ConfigSchema
 	8,   // 20: store.v1.ConfigOutcome.key:type_name -> store.v1.ConfigKey
-	105, // 21: store.v1.ConfigPublishResponse.header:type_name -> store.v1.ResponseHeader
+	107, // 21: store.v1.ConfigPublishResponse.header:type_name -> store.v1.ResponseHeader
 	15,  // 22: store.v1.ConfigPublishResponse.outcomes:type_name -> store.v1.ConfigOutcome
-	101, // 23: store.v1.ConfigInstance.labels:type_name -> store.v1.ConfigInstance.LabelsEntry
-	106, // 24: store.v1.ConfigGetRequest.read:type_name -> store.v1.ReadOptions
+	102, // 23: store.v1.ConfigInstance.labels:type_name -> store.v1.ConfigInstance.LabelsEntry
+	108, // 24: store.v1.ConfigGetRequest.read:type_name -> store.v1.ReadOptions
 	8,   // 25: store.v1.ConfigGetRequest.key:type_name -> store.v1.ConfigKey
 	17,  // 26: store.v1.ConfigGetRequest.seen_by:type_name -> store.v1.ConfigInstance
-	105, // 27: store.v1.ConfigGetResponse.header:type_name -> store.v1.ResponseHeader
+	107, // 27: store.v1.ConfigGetResponse.header:type_name -> store.v1.ResponseHeader
 	9,   // 28: store.v1.ConfigGetResponse.entry:type_name -> store.v1.ConfigEntry
-	106, // 29: store.v1.ConfigListRequest.read:type_name -> store.v1.ReadOptions
-	102, // 30: store.v1.ConfigListRequest.labels:type_name -> store.v1.ConfigListRequest.LabelsEntry
+	108, // 29: store.v1.ConfigListRequest.read:type_name -> store.v1.ReadOptions
+	103, // 30: store.v1.ConfigListRequest.labels:type_name -> store.v1.ConfigListRequest.LabelsEntry
 	8,   // 31: store.v1.ConfigListRequest.after:type_name -> store.v1.ConfigKey
-	105, // 32: store.v1.ConfigListResponse.header:type_name -> store.v1.ResponseHeader
+	107, // 32: store.v1.ConfigListResponse.header:type_name -> store.v1.ResponseHeader
 	9,   // 33: store.v1.ConfigListResponse.entries:type_name -> store.v1.ConfigEntry
-	106, // 34: store.v1.ConfigBrowseRequest.read:type_name -> store.v1.ReadOptions
+	108, // 34: store.v1.ConfigBrowseRequest.read:type_name -> store.v1.ReadOptions
 	8,   // 35: store.v1.ConfigBrowseRequest.after:type_name -> store.v1.ConfigKey
-	105, // 36: store.v1.ConfigBrowseResponse.header:type_name -> store.v1.ResponseHeader
+	107, // 36: store.v1.ConfigBrowseResponse.header:type_name -> store.v1.ResponseHeader
 	24,  // 37: store.v1.ConfigBrowseResponse.groups:type_name -> store.v1.ConfigGroupSummary
 	25,  // 38: store.v1.ConfigBrowseResponse.entries:type_name -> store.v1.ConfigSummary
 	9,   // 39: store.v1.ConfigSummary.entry:type_name -> store.v1.ConfigEntry
-	106, // 40: store.v1.ConfigReferencesRequest.read:type_name -> store.v1.ReadOptions
+	108, // 40: store.v1.ConfigReferencesRequest.read:type_name -> store.v1.ReadOptions
 	8,   // 41: store.v1.ConfigReferencesRequest.key:type_name -> store.v1.ConfigKey
-	105, // 42: store.v1.ConfigReferencesResponse.header:type_name -> store.v1.ResponseHeader
+	107, // 42: store.v1.ConfigReferencesResponse.header:type_name -> store.v1.ResponseHeader
 	28,  // 43: store.v1.ConfigReferencesResponse.uses:type_name -> store.v1.ConfigReference
 	29,  // 44: store.v1.ConfigReferencesResponse.used_by:type_name -> store.v1.ConfigUser
 	8,   // 45: store.v1.ConfigUser.key:type_name -> store.v1.ConfigKey
 	8,   // 46: store.v1.ConfigValidateRequest.key:type_name -> store.v1.ConfigKey
 	0,   // 47: store.v1.ConfigValidateRequest.type:type_name -> store.v1.ConfigType
-	105, // 48: store.v1.ConfigValidateResponse.header:type_name -> store.v1.ResponseHeader
+	107, // 48: store.v1.ConfigValidateResponse.header:type_name -> store.v1.ResponseHeader
 	32,  // 49: store.v1.ConfigValidateResponse.problems:type_name -> store.v1.ConfigProblem
-	106, // 50: store.v1.ConfigSearchRequest.read:type_name -> store.v1.ReadOptions
+	108, // 50: store.v1.ConfigSearchRequest.read:type_name -> store.v1.ReadOptions
 	8,   // 51: store.v1.ConfigSearchRequest.after:type_name -> store.v1.ConfigKey
-	105, // 52: store.v1.ConfigSearchResponse.header:type_name -> store.v1.ResponseHeader
+	107, // 52: store.v1.ConfigSearchResponse.header:type_name -> store.v1.ResponseHeader
 	35,  // 53: store.v1.ConfigSearchResponse.matches:type_name -> store.v1.ConfigMatch
 	8,   // 54: store.v1.ConfigSearchResponse.last:type_name -> store.v1.ConfigKey
 	8,   // 55: store.v1.ConfigMatch.key:type_name -> store.v1.ConfigKey
-	104, // 56: store.v1.ConfigDeleteRequest.operation:type_name -> store.v1.OperationId
+	106, // 56: store.v1.ConfigDeleteRequest.operation:type_name -> store.v1.OperationId
 	37,  // 57: store.v1.ConfigDeleteRequest.deletions:type_name -> store.v1.ConfigDeletion
 	8,   // 58: store.v1.ConfigDeletion.key:type_name -> store.v1.ConfigKey
-	105, // 59: store.v1.ConfigDeleteResponse.header:type_name -> store.v1.ResponseHeader
+	107, // 59: store.v1.ConfigDeleteResponse.header:type_name -> store.v1.ResponseHeader
 	15,  // 60: store.v1.ConfigDeleteResponse.outcomes:type_name -> store.v1.ConfigOutcome
 	13,  // 61: store.v1.ConfigSource.drafts:type_name -> store.v1.ConfigDraft
 	13,  // 62: store.v1.ConfigSource.withheld:type_name -> store.v1.ConfigDraft
-	70,  // 63: store.v1.ConfigSource.schemas:type_name -> store.v1.ConfigSchema
+	71,  // 63: store.v1.ConfigSource.schemas:type_name -> store.v1.ConfigSchema
 	8,   // 64: store.v1.ConfigSource.selected_entries:type_name -> store.v1.ConfigKey
 	8,   // 65: store.v1.ConfigSource.named_secrets:type_name -> store.v1.ConfigKey
 	39,  // 66: store.v1.ConfigPlanRequest.source:type_name -> store.v1.ConfigSource
 	5,   // 67: store.v1.ConfigPlanRequest.mode:type_name -> store.v1.ConfigPlanRequest.Mode
-	105, // 68: store.v1.ConfigPlanResponse.header:type_name -> store.v1.ResponseHeader
+	107, // 68: store.v1.ConfigPlanResponse.header:type_name -> store.v1.ResponseHeader
 	42,  // 69: store.v1.ConfigPlanResponse.items:type_name -> store.v1.ConfigPlanItem
 	43,  // 70: store.v1.ConfigPlanResponse.steps:type_name -> store.v1.ConfigPlanStep
 	8,   // 71: store.v1.ConfigPlanItem.key:type_name -> store.v1.ConfigKey
 	6,   // 72: store.v1.ConfigPlanItem.action:type_name -> store.v1.ConfigPlanItem.Action
 	13,  // 73: store.v1.ConfigPlanItem.draft:type_name -> store.v1.ConfigDraft
-	104, // 74: store.v1.ConfigApplyRequest.operation:type_name -> store.v1.OperationId
+	106, // 74: store.v1.ConfigApplyRequest.operation:type_name -> store.v1.OperationId
 	13,  // 75: store.v1.ConfigApplyRequest.drafts:type_name -> store.v1.ConfigDraft
 	37,  // 76: store.v1.ConfigApplyRequest.deletions:type_name -> store.v1.ConfigDeletion
 	46,  // 77: store.v1.ConfigApplyRequest.schemas:type_name -> store.v1.ConfigSchemaChange
 	45,  // 78: store.v1.ConfigApplyRequest.restorations:type_name -> store.v1.ConfigRestoration
 	50,  // 79: store.v1.ConfigApplyRequest.release:type_name -> store.v1.ConfigReleaseStep
 	8,   // 80: store.v1.ConfigRestoration.key:type_name -> store.v1.ConfigKey
-	105, // 81: store.v1.ConfigApplyResponse.header:type_name -> store.v1.ResponseHeader
+	107, // 81: store.v1.ConfigApplyResponse.header:type_name -> store.v1.ResponseHeader
 	15,  // 82: store.v1.ConfigApplyResponse.outcomes:type_name -> store.v1.ConfigOutcome
 	49,  // 83: store.v1.ConfigStages.stages:type_name -> store.v1.ConfigStage
 	48,  // 84: store.v1.ConfigReleaseStep.stages:type_name -> store.v1.ConfigStages
@@ -9628,135 +9722,137 @@ var file_store_v1_config_proto_depIdxs = []int32{
 	2,   // 89: store.v1.ConfigReleaseInstance.health:type_name -> store.v1.ConfigHealth
 	7,   // 90: store.v1.ConfigRegionRelease.state:type_name -> store.v1.ConfigRelease.State
 	8,   // 91: store.v1.ConfigReleaseChange.key:type_name -> store.v1.ConfigKey
-	106, // 92: store.v1.ConfigListReleasesRequest.read:type_name -> store.v1.ReadOptions
-	105, // 93: store.v1.ConfigListReleasesResponse.header:type_name -> store.v1.ResponseHeader
+	108, // 92: store.v1.ConfigListReleasesRequest.read:type_name -> store.v1.ReadOptions
+	107, // 93: store.v1.ConfigListReleasesResponse.header:type_name -> store.v1.ResponseHeader
 	51,  // 94: store.v1.ConfigListReleasesResponse.releases:type_name -> store.v1.ConfigRelease
-	106, // 95: store.v1.ConfigGetReleaseRequest.read:type_name -> store.v1.ReadOptions
-	104, // 96: store.v1.ConfigDecideReleaseRequest.operation:type_name -> store.v1.OperationId
-	105, // 97: store.v1.ConfigReleaseResponse.header:type_name -> store.v1.ResponseHeader
+	108, // 95: store.v1.ConfigGetReleaseRequest.read:type_name -> store.v1.ReadOptions
+	106, // 96: store.v1.ConfigDecideReleaseRequest.operation:type_name -> store.v1.OperationId
+	107, // 97: store.v1.ConfigReleaseResponse.header:type_name -> store.v1.ResponseHeader
 	51,  // 98: store.v1.ConfigReleaseResponse.release:type_name -> store.v1.ConfigRelease
 	54,  // 99: store.v1.ConfigReleaseResponse.changes:type_name -> store.v1.ConfigReleaseChange
-	104, // 100: store.v1.ConfigPurgeRequest.operation:type_name -> store.v1.OperationId
+	106, // 100: store.v1.ConfigPurgeRequest.operation:type_name -> store.v1.OperationId
 	8,   // 101: store.v1.ConfigPurgeRequest.key:type_name -> store.v1.ConfigKey
-	105, // 102: store.v1.ConfigPurgeResponse.header:type_name -> store.v1.ResponseHeader
-	106, // 103: store.v1.ConfigHistoryRequest.read:type_name -> store.v1.ReadOptions
+	107, // 102: store.v1.ConfigPurgeResponse.header:type_name -> store.v1.ResponseHeader
+	108, // 103: store.v1.ConfigHistoryRequest.read:type_name -> store.v1.ReadOptions
 	8,   // 104: store.v1.ConfigHistoryRequest.key:type_name -> store.v1.ConfigKey
-	105, // 105: store.v1.ConfigHistoryResponse.header:type_name -> store.v1.ResponseHeader
+	107, // 105: store.v1.ConfigHistoryResponse.header:type_name -> store.v1.ResponseHeader
 	9,   // 106: store.v1.ConfigHistoryResponse.versions:type_name -> store.v1.ConfigEntry
-	79,  // 107: store.v1.ConfigHistoryResponse.gray:type_name -> store.v1.ConfigGray
-	106, // 108: store.v1.ConfigDiffRequest.read:type_name -> store.v1.ReadOptions
+	80,  // 107: store.v1.ConfigHistoryResponse.gray:type_name -> store.v1.ConfigGray
+	108, // 108: store.v1.ConfigDiffRequest.read:type_name -> store.v1.ReadOptions
 	8,   // 109: store.v1.ConfigDiffRequest.key:type_name -> store.v1.ConfigKey
-	105, // 110: store.v1.ConfigDiffResponse.header:type_name -> store.v1.ResponseHeader
-	104, // 111: store.v1.ConfigRollbackRequest.operation:type_name -> store.v1.OperationId
-	8,   // 112: store.v1.ConfigRollbackRequest.key:type_name -> store.v1.ConfigKey
-	104, // 113: store.v1.ConfigSetRetentionRequest.operation:type_name -> store.v1.OperationId
-	67,  // 114: store.v1.ConfigSetRetentionRequest.retention:type_name -> store.v1.ConfigRetention
-	105, // 115: store.v1.ConfigSetRetentionResponse.header:type_name -> store.v1.ResponseHeader
-	8,   // 116: store.v1.ConfigViolation.key:type_name -> store.v1.ConfigKey
-	104, // 117: store.v1.ConfigSetSchemaRequest.operation:type_name -> store.v1.OperationId
-	105, // 118: store.v1.ConfigSetSchemaResponse.header:type_name -> store.v1.ResponseHeader
-	71,  // 119: store.v1.ConfigSetSchemaResponse.violations:type_name -> store.v1.ConfigViolation
-	104, // 120: store.v1.ConfigDeleteSchemaRequest.operation:type_name -> store.v1.OperationId
-	105, // 121: store.v1.ConfigDeleteSchemaResponse.header:type_name -> store.v1.ResponseHeader
-	106, // 122: store.v1.ConfigListSchemasRequest.read:type_name -> store.v1.ReadOptions
-	105, // 123: store.v1.ConfigListSchemasResponse.header:type_name -> store.v1.ResponseHeader
-	70,  // 124: store.v1.ConfigListSchemasResponse.schemas:type_name -> store.v1.ConfigSchema
-	103, // 125: store.v1.ConfigGrayRule.labels:type_name -> store.v1.ConfigGrayRule.LabelsEntry
-	8,   // 126: store.v1.ConfigGray.key:type_name -> store.v1.ConfigKey
-	78,  // 127: store.v1.ConfigGray.rule:type_name -> store.v1.ConfigGrayRule
-	104, // 128: store.v1.ConfigStartGrayRequest.operation:type_name -> store.v1.OperationId
-	13,  // 129: store.v1.ConfigStartGrayRequest.draft:type_name -> store.v1.ConfigDraft
-	8,   // 130: store.v1.ConfigStartGrayRequest.key:type_name -> store.v1.ConfigKey
-	78,  // 131: store.v1.ConfigStartGrayRequest.rule:type_name -> store.v1.ConfigGrayRule
-	104, // 132: store.v1.ConfigEndGrayRequest.operation:type_name -> store.v1.OperationId
-	8,   // 133: store.v1.ConfigEndGrayRequest.key:type_name -> store.v1.ConfigKey
-	105, // 134: store.v1.ConfigGrayResponse.header:type_name -> store.v1.ResponseHeader
-	106, // 135: store.v1.ConfigListGraysRequest.read:type_name -> store.v1.ReadOptions
-	105, // 136: store.v1.ConfigListGraysResponse.header:type_name -> store.v1.ResponseHeader
-	79,  // 137: store.v1.ConfigListGraysResponse.grays:type_name -> store.v1.ConfigGray
-	8,   // 138: store.v1.ConfigReceiptsRequest.key:type_name -> store.v1.ConfigKey
-	105, // 139: store.v1.ConfigReceiptsResponse.header:type_name -> store.v1.ResponseHeader
-	87,  // 140: store.v1.ConfigReceiptsResponse.receipts:type_name -> store.v1.ConfigReceipt
-	17,  // 141: store.v1.ConfigReceipt.instance:type_name -> store.v1.ConfigInstance
-	2,   // 142: store.v1.ConfigReceipt.health:type_name -> store.v1.ConfigHealth
-	89,  // 143: store.v1.ConfigSubscribeRequest.start:type_name -> store.v1.ConfigSubscription
-	91,  // 144: store.v1.ConfigSubscribeRequest.ack:type_name -> store.v1.ConfigAck
-	17,  // 145: store.v1.ConfigSubscription.instance:type_name -> store.v1.ConfigInstance
-	8,   // 146: store.v1.ConfigSubscription.entries:type_name -> store.v1.ConfigKey
-	90,  // 147: store.v1.ConfigSubscription.known:type_name -> store.v1.ConfigKnown
-	8,   // 148: store.v1.ConfigKnown.key:type_name -> store.v1.ConfigKey
-	8,   // 149: store.v1.ConfigAck.key:type_name -> store.v1.ConfigKey
-	91,  // 150: store.v1.ConfigAcknowledgeRequest.ack:type_name -> store.v1.ConfigAck
-	105, // 151: store.v1.ConfigAcknowledgeResponse.header:type_name -> store.v1.ResponseHeader
-	105, // 152: store.v1.ConfigRotateKeyResponse.header:type_name -> store.v1.ResponseHeader
-	105, // 153: store.v1.ConfigSubscribeResponse.header:type_name -> store.v1.ResponseHeader
-	97,  // 154: store.v1.ConfigSubscribeResponse.changes:type_name -> store.v1.ConfigChange
-	9,   // 155: store.v1.ConfigChange.entry:type_name -> store.v1.ConfigEntry
-	3,   // 156: store.v1.ConfigChange.kind:type_name -> store.v1.ConfigChangeKind
-	98,  // 157: store.v1.ConfigChange.unresolved:type_name -> store.v1.ConfigUnresolved
-	14,  // 158: store.v1.Config.Publish:input_type -> store.v1.ConfigPublishRequest
-	18,  // 159: store.v1.Config.Get:input_type -> store.v1.ConfigGetRequest
-	20,  // 160: store.v1.Config.List:input_type -> store.v1.ConfigListRequest
-	22,  // 161: store.v1.Config.Browse:input_type -> store.v1.ConfigBrowseRequest
-	30,  // 162: store.v1.Config.Validate:input_type -> store.v1.ConfigValidateRequest
-	26,  // 163: store.v1.Config.References:input_type -> store.v1.ConfigReferencesRequest
-	33,  // 164: store.v1.Config.Search:input_type -> store.v1.ConfigSearchRequest
-	36,  // 165: store.v1.Config.Delete:input_type -> store.v1.ConfigDeleteRequest
-	60,  // 166: store.v1.Config.Purge:input_type -> store.v1.ConfigPurgeRequest
-	62,  // 167: store.v1.Config.History:input_type -> store.v1.ConfigHistoryRequest
-	64,  // 168: store.v1.Config.Diff:input_type -> store.v1.ConfigDiffRequest
-	66,  // 169: store.v1.Config.Rollback:input_type -> store.v1.ConfigRollbackRequest
-	68,  // 170: store.v1.Config.SetRetention:input_type -> store.v1.ConfigSetRetentionRequest
-	40,  // 171: store.v1.Config.Plan:input_type -> store.v1.ConfigPlanRequest
-	44,  // 172: store.v1.Config.Apply:input_type -> store.v1.ConfigApplyRequest
-	72,  // 173: store.v1.Config.SetSchema:input_type -> store.v1.ConfigSetSchemaRequest
-	74,  // 174: store.v1.Config.DeleteSchema:input_type -> store.v1.ConfigDeleteSchemaRequest
-	76,  // 175: store.v1.Config.ListSchemas:input_type -> store.v1.ConfigListSchemasRequest
-	80,  // 176: store.v1.Config.StartGray:input_type -> store.v1.ConfigStartGrayRequest
-	81,  // 177: store.v1.Config.PromoteGray:input_type -> store.v1.ConfigEndGrayRequest
-	81,  // 178: store.v1.Config.AbortGray:input_type -> store.v1.ConfigEndGrayRequest
-	83,  // 179: store.v1.Config.ListGrays:input_type -> store.v1.ConfigListGraysRequest
-	55,  // 180: store.v1.Config.ListReleases:input_type -> store.v1.ConfigListReleasesRequest
-	57,  // 181: store.v1.Config.GetRelease:input_type -> store.v1.ConfigGetReleaseRequest
-	58,  // 182: store.v1.Config.DecideRelease:input_type -> store.v1.ConfigDecideReleaseRequest
-	85,  // 183: store.v1.Config.Receipts:input_type -> store.v1.ConfigReceiptsRequest
-	88,  // 184: store.v1.Config.Subscribe:input_type -> store.v1.ConfigSubscribeRequest
-	92,  // 185: store.v1.Config.Acknowledge:input_type -> store.v1.ConfigAcknowledgeRequest
-	94,  // 186: store.v1.Config.RotateKey:input_type -> store.v1.ConfigRotateKeyRequest
-	16,  // 187: store.v1.Config.Publish:output_type -> store.v1.ConfigPublishResponse
-	19,  // 188: store.v1.Config.Get:output_type -> store.v1.ConfigGetResponse
-	21,  // 189: store.v1.Config.List:output_type -> store.v1.ConfigListResponse
-	23,  // 190: store.v1.Config.Browse:output_type -> store.v1.ConfigBrowseResponse
-	31,  // 191: store.v1.Config.Validate:output_type -> store.v1.ConfigValidateResponse
-	27,  // 192: store.v1.Config.References:output_type -> store.v1.ConfigReferencesResponse
-	34,  // 193: store.v1.Config.Search:output_type -> store.v1.ConfigSearchResponse
-	38,  // 194: store.v1.Config.Delete:output_type -> store.v1.ConfigDeleteResponse
-	61,  // 195: store.v1.Config.Purge:output_type -> store.v1.ConfigPurgeResponse
-	63,  // 196: store.v1.Config.History:output_type -> store.v1.ConfigHistoryResponse
-	65,  // 197: store.v1.Config.Diff:output_type -> store.v1.ConfigDiffResponse
-	16,  // 198: store.v1.Config.Rollback:output_type -> store.v1.ConfigPublishResponse
-	69,  // 199: store.v1.Config.SetRetention:output_type -> store.v1.ConfigSetRetentionResponse
-	41,  // 200: store.v1.Config.Plan:output_type -> store.v1.ConfigPlanResponse
-	47,  // 201: store.v1.Config.Apply:output_type -> store.v1.ConfigApplyResponse
-	73,  // 202: store.v1.Config.SetSchema:output_type -> store.v1.ConfigSetSchemaResponse
-	75,  // 203: store.v1.Config.DeleteSchema:output_type -> store.v1.ConfigDeleteSchemaResponse
-	77,  // 204: store.v1.Config.ListSchemas:output_type -> store.v1.ConfigListSchemasResponse
-	82,  // 205: store.v1.Config.StartGray:output_type -> store.v1.ConfigGrayResponse
-	82,  // 206: store.v1.Config.PromoteGray:output_type -> store.v1.ConfigGrayResponse
-	82,  // 207: store.v1.Config.AbortGray:output_type -> store.v1.ConfigGrayResponse
-	84,  // 208: store.v1.Config.ListGrays:output_type -> store.v1.ConfigListGraysResponse
-	56,  // 209: store.v1.Config.ListReleases:output_type -> store.v1.ConfigListReleasesResponse
-	59,  // 210: store.v1.Config.GetRelease:output_type -> store.v1.ConfigReleaseResponse
-	59,  // 211: store.v1.Config.DecideRelease:output_type -> store.v1.ConfigReleaseResponse
-	86,  // 212: store.v1.Config.Receipts:output_type -> store.v1.ConfigReceiptsResponse
-	96,  // 213: store.v1.Config.Subscribe:output_type -> store.v1.ConfigSubscribeResponse
-	93,  // 214: store.v1.Config.Acknowledge:output_type -> store.v1.ConfigAcknowledgeResponse
-	95,  // 215: store.v1.Config.RotateKey:output_type -> store.v1.ConfigRotateKeyResponse
-	187, // [187:216] is the sub-list for method output_type
-	158, // [158:187] is the sub-list for method input_type
-	158, // [158:158] is the sub-list for extension type_name
-	158, // [158:158] is the sub-list for extension extendee
-	0,   // [0:158] is the sub-list for field type_name
+	107, // 110: store.v1.ConfigDiffResponse.header:type_name -> store.v1.ResponseHeader
+	104, // 111: store.v1.ConfigDetails.labels:type_name -> store.v1.ConfigDetails.LabelsEntry
+	106, // 112: store.v1.ConfigRollbackRequest.operation:type_name -> store.v1.OperationId
+	8,   // 113: store.v1.ConfigRollbackRequest.key:type_name -> store.v1.ConfigKey
+	66,  // 114: store.v1.ConfigRollbackRequest.details:type_name -> store.v1.ConfigDetails
+	106, // 115: store.v1.ConfigSetRetentionRequest.operation:type_name -> store.v1.OperationId
+	68,  // 116: store.v1.ConfigSetRetentionRequest.retention:type_name -> store.v1.ConfigRetention
+	107, // 117: store.v1.ConfigSetRetentionResponse.header:type_name -> store.v1.ResponseHeader
+	8,   // 118: store.v1.ConfigViolation.key:type_name -> store.v1.ConfigKey
+	106, // 119: store.v1.ConfigSetSchemaRequest.operation:type_name -> store.v1.OperationId
+	107, // 120: store.v1.ConfigSetSchemaResponse.header:type_name -> store.v1.ResponseHeader
+	72,  // 121: store.v1.ConfigSetSchemaResponse.violations:type_name -> store.v1.ConfigViolation
+	106, // 122: store.v1.ConfigDeleteSchemaRequest.operation:type_name -> store.v1.OperationId
+	107, // 123: store.v1.ConfigDeleteSchemaResponse.header:type_name -> store.v1.ResponseHeader
+	108, // 124: store.v1.ConfigListSchemasRequest.read:type_name -> store.v1.ReadOptions
+	107, // 125: store.v1.ConfigListSchemasResponse.header:type_name -> store.v1.ResponseHeader
+	71,  // 126: store.v1.ConfigListSchemasResponse.schemas:type_name -> store.v1.ConfigSchema
+	105, // 127: store.v1.ConfigGrayRule.labels:type_name -> store.v1.ConfigGrayRule.LabelsEntry
+	8,   // 128: store.v1.ConfigGray.key:type_name -> store.v1.ConfigKey
+	79,  // 129: store.v1.ConfigGray.rule:type_name -> store.v1.ConfigGrayRule
+	106, // 130: store.v1.ConfigStartGrayRequest.operation:type_name -> store.v1.OperationId
+	13,  // 131: store.v1.ConfigStartGrayRequest.draft:type_name -> store.v1.ConfigDraft
+	8,   // 132: store.v1.ConfigStartGrayRequest.key:type_name -> store.v1.ConfigKey
+	79,  // 133: store.v1.ConfigStartGrayRequest.rule:type_name -> store.v1.ConfigGrayRule
+	106, // 134: store.v1.ConfigEndGrayRequest.operation:type_name -> store.v1.OperationId
+	8,   // 135: store.v1.ConfigEndGrayRequest.key:type_name -> store.v1.ConfigKey
+	107, // 136: store.v1.ConfigGrayResponse.header:type_name -> store.v1.ResponseHeader
+	108, // 137: store.v1.ConfigListGraysRequest.read:type_name -> store.v1.ReadOptions
+	107, // 138: store.v1.ConfigListGraysResponse.header:type_name -> store.v1.ResponseHeader
+	80,  // 139: store.v1.ConfigListGraysResponse.grays:type_name -> store.v1.ConfigGray
+	8,   // 140: store.v1.ConfigReceiptsRequest.key:type_name -> store.v1.ConfigKey
+	107, // 141: store.v1.ConfigReceiptsResponse.header:type_name -> store.v1.ResponseHeader
+	88,  // 142: store.v1.ConfigReceiptsResponse.receipts:type_name -> store.v1.ConfigReceipt
+	17,  // 143: store.v1.ConfigReceipt.instance:type_name -> store.v1.ConfigInstance
+	2,   // 144: store.v1.ConfigReceipt.health:type_name -> store.v1.ConfigHealth
+	90,  // 145: store.v1.ConfigSubscribeRequest.start:type_name -> store.v1.ConfigSubscription
+	92,  // 146: store.v1.ConfigSubscribeRequest.ack:type_name -> store.v1.ConfigAck
+	17,  // 147: store.v1.ConfigSubscription.instance:type_name -> store.v1.ConfigInstance
+	8,   // 148: store.v1.ConfigSubscription.entries:type_name -> store.v1.ConfigKey
+	91,  // 149: store.v1.ConfigSubscription.known:type_name -> store.v1.ConfigKnown
+	8,   // 150: store.v1.ConfigKnown.key:type_name -> store.v1.ConfigKey
+	8,   // 151: store.v1.ConfigAck.key:type_name -> store.v1.ConfigKey
+	92,  // 152: store.v1.ConfigAcknowledgeRequest.ack:type_name -> store.v1.ConfigAck
+	107, // 153: store.v1.ConfigAcknowledgeResponse.header:type_name -> store.v1.ResponseHeader
+	107, // 154: store.v1.ConfigRotateKeyResponse.header:type_name -> store.v1.ResponseHeader
+	107, // 155: store.v1.ConfigSubscribeResponse.header:type_name -> store.v1.ResponseHeader
+	98,  // 156: store.v1.ConfigSubscribeResponse.changes:type_name -> store.v1.ConfigChange
+	9,   // 157: store.v1.ConfigChange.entry:type_name -> store.v1.ConfigEntry
+	3,   // 158: store.v1.ConfigChange.kind:type_name -> store.v1.ConfigChangeKind
+	99,  // 159: store.v1.ConfigChange.unresolved:type_name -> store.v1.ConfigUnresolved
+	14,  // 160: store.v1.Config.Publish:input_type -> store.v1.ConfigPublishRequest
+	18,  // 161: store.v1.Config.Get:input_type -> store.v1.ConfigGetRequest
+	20,  // 162: store.v1.Config.List:input_type -> store.v1.ConfigListRequest
+	22,  // 163: store.v1.Config.Browse:input_type -> store.v1.ConfigBrowseRequest
+	30,  // 164: store.v1.Config.Validate:input_type -> store.v1.ConfigValidateRequest
+	26,  // 165: store.v1.Config.References:input_type -> store.v1.ConfigReferencesRequest
+	33,  // 166: store.v1.Config.Search:input_type -> store.v1.ConfigSearchRequest
+	36,  // 167: store.v1.Config.Delete:input_type -> store.v1.ConfigDeleteRequest
+	60,  // 168: store.v1.Config.Purge:input_type -> store.v1.ConfigPurgeRequest
+	62,  // 169: store.v1.Config.History:input_type -> store.v1.ConfigHistoryRequest
+	64,  // 170: store.v1.Config.Diff:input_type -> store.v1.ConfigDiffRequest
+	67,  // 171: store.v1.Config.Rollback:input_type -> store.v1.ConfigRollbackRequest
+	69,  // 172: store.v1.Config.SetRetention:input_type -> store.v1.ConfigSetRetentionRequest
+	40,  // 173: store.v1.Config.Plan:input_type -> store.v1.ConfigPlanRequest
+	44,  // 174: store.v1.Config.Apply:input_type -> store.v1.ConfigApplyRequest
+	73,  // 175: store.v1.Config.SetSchema:input_type -> store.v1.ConfigSetSchemaRequest
+	75,  // 176: store.v1.Config.DeleteSchema:input_type -> store.v1.ConfigDeleteSchemaRequest
+	77,  // 177: store.v1.Config.ListSchemas:input_type -> store.v1.ConfigListSchemasRequest
+	81,  // 178: store.v1.Config.StartGray:input_type -> store.v1.ConfigStartGrayRequest
+	82,  // 179: store.v1.Config.PromoteGray:input_type -> store.v1.ConfigEndGrayRequest
+	82,  // 180: store.v1.Config.AbortGray:input_type -> store.v1.ConfigEndGrayRequest
+	84,  // 181: store.v1.Config.ListGrays:input_type -> store.v1.ConfigListGraysRequest
+	55,  // 182: store.v1.Config.ListReleases:input_type -> store.v1.ConfigListReleasesRequest
+	57,  // 183: store.v1.Config.GetRelease:input_type -> store.v1.ConfigGetReleaseRequest
+	58,  // 184: store.v1.Config.DecideRelease:input_type -> store.v1.ConfigDecideReleaseRequest
+	86,  // 185: store.v1.Config.Receipts:input_type -> store.v1.ConfigReceiptsRequest
+	89,  // 186: store.v1.Config.Subscribe:input_type -> store.v1.ConfigSubscribeRequest
+	93,  // 187: store.v1.Config.Acknowledge:input_type -> store.v1.ConfigAcknowledgeRequest
+	95,  // 188: store.v1.Config.RotateKey:input_type -> store.v1.ConfigRotateKeyRequest
+	16,  // 189: store.v1.Config.Publish:output_type -> store.v1.ConfigPublishResponse
+	19,  // 190: store.v1.Config.Get:output_type -> store.v1.ConfigGetResponse
+	21,  // 191: store.v1.Config.List:output_type -> store.v1.ConfigListResponse
+	23,  // 192: store.v1.Config.Browse:output_type -> store.v1.ConfigBrowseResponse
+	31,  // 193: store.v1.Config.Validate:output_type -> store.v1.ConfigValidateResponse
+	27,  // 194: store.v1.Config.References:output_type -> store.v1.ConfigReferencesResponse
+	34,  // 195: store.v1.Config.Search:output_type -> store.v1.ConfigSearchResponse
+	38,  // 196: store.v1.Config.Delete:output_type -> store.v1.ConfigDeleteResponse
+	61,  // 197: store.v1.Config.Purge:output_type -> store.v1.ConfigPurgeResponse
+	63,  // 198: store.v1.Config.History:output_type -> store.v1.ConfigHistoryResponse
+	65,  // 199: store.v1.Config.Diff:output_type -> store.v1.ConfigDiffResponse
+	16,  // 200: store.v1.Config.Rollback:output_type -> store.v1.ConfigPublishResponse
+	70,  // 201: store.v1.Config.SetRetention:output_type -> store.v1.ConfigSetRetentionResponse
+	41,  // 202: store.v1.Config.Plan:output_type -> store.v1.ConfigPlanResponse
+	47,  // 203: store.v1.Config.Apply:output_type -> store.v1.ConfigApplyResponse
+	74,  // 204: store.v1.Config.SetSchema:output_type -> store.v1.ConfigSetSchemaResponse
+	76,  // 205: store.v1.Config.DeleteSchema:output_type -> store.v1.ConfigDeleteSchemaResponse
+	78,  // 206: store.v1.Config.ListSchemas:output_type -> store.v1.ConfigListSchemasResponse
+	83,  // 207: store.v1.Config.StartGray:output_type -> store.v1.ConfigGrayResponse
+	83,  // 208: store.v1.Config.PromoteGray:output_type -> store.v1.ConfigGrayResponse
+	83,  // 209: store.v1.Config.AbortGray:output_type -> store.v1.ConfigGrayResponse
+	85,  // 210: store.v1.Config.ListGrays:output_type -> store.v1.ConfigListGraysResponse
+	56,  // 211: store.v1.Config.ListReleases:output_type -> store.v1.ConfigListReleasesResponse
+	59,  // 212: store.v1.Config.GetRelease:output_type -> store.v1.ConfigReleaseResponse
+	59,  // 213: store.v1.Config.DecideRelease:output_type -> store.v1.ConfigReleaseResponse
+	87,  // 214: store.v1.Config.Receipts:output_type -> store.v1.ConfigReceiptsResponse
+	97,  // 215: store.v1.Config.Subscribe:output_type -> store.v1.ConfigSubscribeResponse
+	94,  // 216: store.v1.Config.Acknowledge:output_type -> store.v1.ConfigAcknowledgeResponse
+	96,  // 217: store.v1.Config.RotateKey:output_type -> store.v1.ConfigRotateKeyResponse
+	189, // [189:218] is the sub-list for method output_type
+	160, // [160:189] is the sub-list for method input_type
+	160, // [160:160] is the sub-list for extension type_name
+	160, // [160:160] is the sub-list for extension extendee
+	0,   // [0:160] is the sub-list for field type_name
 }
 
 func init() { file_store_v1_config_proto_init() }
@@ -9795,24 +9891,24 @@ func file_store_v1_config_proto_init() {
 	file_store_v1_config_proto_msgTypes[52].OneofWrappers = []any{}
 	file_store_v1_config_proto_msgTypes[55].OneofWrappers = []any{}
 	file_store_v1_config_proto_msgTypes[56].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[58].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[60].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[64].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[66].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[72].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[59].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[61].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[65].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[67].OneofWrappers = []any{}
 	file_store_v1_config_proto_msgTypes[73].OneofWrappers = []any{}
-	file_store_v1_config_proto_msgTypes[80].OneofWrappers = []any{
+	file_store_v1_config_proto_msgTypes[74].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[81].OneofWrappers = []any{
 		(*ConfigSubscribeRequest_Start)(nil),
 		(*ConfigSubscribeRequest_Ack)(nil),
 	}
-	file_store_v1_config_proto_msgTypes[89].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[90].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_store_v1_config_proto_rawDesc), len(file_store_v1_config_proto_rawDesc)),
 			NumEnums:      8,
-			NumMessages:   96,
+			NumMessages:   98,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -2875,7 +2875,9 @@ type ListServicesRequest struct {
 	// Maximum number of services, 0 to 10,000; 0 means 10,000.
 	Limit int32 `protobuf:"varint,5,opt,name=limit,proto3" json:"limit,omitempty"`
 	// Leaves out the services that the caller may not read, instead of denying the request.
-	ReadableOnly  bool `protobuf:"varint,6,opt,name=readable_only,json=readableOnly,proto3" json:"readable_only,omitempty"`
+	ReadableOnly bool `protobuf:"varint,6,opt,name=readable_only,json=readableOnly,proto3" json:"readable_only,omitempty"`
+	// Lists the copies from other regions instead, sorted by name and region. A page has all copies of each of its services.
+	Copies        bool `protobuf:"varint,7,opt,name=copies,proto3" json:"copies,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2948,6 +2950,13 @@ func (x *ListServicesRequest) GetLimit() int32 {
 func (x *ListServicesRequest) GetReadableOnly() bool {
 	if x != nil {
 		return x.ReadableOnly
+	}
+	return false
+}
+
+func (x *ListServicesRequest) GetCopies() bool {
+	if x != nil {
+		return x.Copies
 	}
 	return false
 }
@@ -3027,7 +3036,9 @@ type ServiceSummary struct {
 	// The policy that was set; absent if none.
 	Policy *ServicePolicy `protobuf:"bytes,9,opt,name=policy,proto3" json:"policy,omitempty"`
 	// Set while the service fails over.
-	Failover      *ServiceFailover `protobuf:"bytes,10,opt,name=failover,proto3" json:"failover,omitempty"`
+	Failover *ServiceFailover `protobuf:"bytes,10,opt,name=failover,proto3" json:"failover,omitempty"`
+	// Only in a list of copies: the region that it is copied from.
+	FromRegion    string `protobuf:"bytes,11,opt,name=from_region,json=fromRegion,proto3" json:"from_region,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -3130,6 +3141,13 @@ func (x *ServiceSummary) GetFailover() *ServiceFailover {
 		return x.Failover
 	}
 	return nil
+}
+
+func (x *ServiceSummary) GetFromRegion() string {
+	if x != nil {
+		return x.FromRegion
+	}
+	return ""
 }
 
 type ResolveRequest struct {
@@ -4045,18 +4063,19 @@ const file_store_v1_discovery_proto_rawDesc = "" +
 	"\n" +
 	"_operation\"I\n" +
 	"\x15ForgetServiceResponse\x120\n" +
-	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\"\xc7\x01\n" +
+	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\"\xdf\x01\n" +
 	"\x13ListServicesRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12)\n" +
 	"\x04read\x18\x02 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\x12\x16\n" +
 	"\x06prefix\x18\x03 \x01(\tR\x06prefix\x12\x14\n" +
 	"\x05after\x18\x04 \x01(\tR\x05after\x12\x14\n" +
 	"\x05limit\x18\x05 \x01(\x05R\x05limit\x12#\n" +
-	"\rreadable_only\x18\x06 \x01(\bR\freadableOnly\"\x92\x01\n" +
+	"\rreadable_only\x18\x06 \x01(\bR\freadableOnly\x12\x16\n" +
+	"\x06copies\x18\a \x01(\bR\x06copies\"\x92\x01\n" +
 	"\x14ListServicesResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x124\n" +
 	"\bservices\x18\x02 \x03(\v2\x18.store.v1.ServiceSummaryR\bservices\x12\x12\n" +
-	"\x04more\x18\x03 \x01(\bR\x04more\"\xec\x02\n" +
+	"\x04more\x18\x03 \x01(\bR\x04more\"\x8d\x03\n" +
 	"\x0eServiceSummary\x12\x18\n" +
 	"\aservice\x18\x01 \x01(\tR\aservice\x12\x1c\n" +
 	"\tinstances\x18\x02 \x01(\x05R\tinstances\x12\x18\n" +
@@ -4068,7 +4087,9 @@ const file_store_v1_discovery_proto_rawDesc = "" +
 	"\x14last_change_revision\x18\b \x01(\x03R\x12lastChangeRevision\x12/\n" +
 	"\x06policy\x18\t \x01(\v2\x17.store.v1.ServicePolicyR\x06policy\x125\n" +
 	"\bfailover\x18\n" +
-	" \x01(\v2\x19.store.v1.ServiceFailoverR\bfailover\"\xde\x04\n" +
+	" \x01(\v2\x19.store.v1.ServiceFailoverR\bfailover\x12\x1f\n" +
+	"\vfrom_region\x18\v \x01(\tR\n" +
+	"fromRegion\"\xde\x04\n" +
 	"\x0eResolveRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12)\n" +
 	"\x04read\x18\x02 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\x12\x18\n" +

@@ -1263,7 +1263,9 @@ type GatewayExplainResponse struct {
 	MaxRequestSize int64 `protobuf:"varint,16,opt,name=max_request_size,json=maxRequestSize,proto3" json:"max_request_size,omitempty"`
 	IdleTimeoutMs  int64 `protobuf:"varint,17,opt,name=idle_timeout_ms,json=idleTimeoutMs,proto3" json:"idle_timeout_ms,omitempty"`
 	// Human-readable notes, for example about a target without instances.
-	Notes         []string `protobuf:"bytes,18,rep,name=notes,proto3" json:"notes,omitempty"`
+	Notes []string `protobuf:"bytes,18,rep,name=notes,proto3" json:"notes,omitempty"`
+	// If no request is explained: the targets of all routes.
+	Targets       []*TargetSize `protobuf:"bytes,19,rep,name=targets,proto3" json:"targets,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1424,6 +1426,13 @@ func (x *GatewayExplainResponse) GetNotes() []string {
 	return nil
 }
 
+func (x *GatewayExplainResponse) GetTargets() []*TargetSize {
+	if x != nil {
+		return x.Targets
+	}
+	return nil
+}
+
 var File_store_v1_gateway_proto protoreflect.FileDescriptor
 
 const file_store_v1_gateway_proto_rawDesc = "" +
@@ -1552,7 +1561,7 @@ const file_store_v1_gateway_proto_rawDesc = "" +
 	"\x04from\x18\v \x01(\tR\x04from\x1a:\n" +
 	"\fHeadersEntry\x12\x10\n" +
 	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
-	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\xd0\x05\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01\"\x80\x06\n" +
 	"\x16GatewayExplainResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12\x18\n" +
 	"\aversion\x18\x02 \x01(\x03R\aversion\x125\n" +
@@ -1573,7 +1582,8 @@ const file_store_v1_gateway_proto_rawDesc = "" +
 	"rateLimits\x12(\n" +
 	"\x10max_request_size\x18\x10 \x01(\x03R\x0emaxRequestSize\x12&\n" +
 	"\x0fidle_timeout_ms\x18\x11 \x01(\x03R\ridleTimeoutMs\x12\x14\n" +
-	"\x05notes\x18\x12 \x03(\tR\x05notes2\x99\x01\n" +
+	"\x05notes\x18\x12 \x03(\tR\x05notes\x12.\n" +
+	"\atargets\x18\x13 \x03(\v2\x14.store.v1.TargetSizeR\atargets2\x99\x01\n" +
 	"\aGateway\x12@\n" +
 	"\x03Get\x12\x1b.store.v1.GatewayGetRequest\x1a\x1c.store.v1.GatewayGetResponse\x12L\n" +
 	"\aExplain\x12\x1f.store.v1.GatewayExplainRequest\x1a .store.v1.GatewayExplainResponseB\x14\n" +
@@ -1622,6 +1632,7 @@ var file_store_v1_gateway_proto_goTypes = []any{
 	(*TrafficStep)(nil),            // 26: store.v1.TrafficStep
 	(*TrafficDestination)(nil),     // 27: store.v1.TrafficDestination
 	(*TrafficRules)(nil),           // 28: store.v1.TrafficRules
+	(*TargetSize)(nil),             // 29: store.v1.TargetSize
 }
 var file_store_v1_gateway_proto_depIdxs = []int32{
 	1,  // 0: store.v1.GatewaySpec.listeners:type_name -> store.v1.GatewayListener
@@ -1658,15 +1669,16 @@ var file_store_v1_gateway_proto_depIdxs = []int32{
 	28, // 31: store.v1.GatewayExplainResponse.rules:type_name -> store.v1.TrafficRules
 	6,  // 32: store.v1.GatewayExplainResponse.cors:type_name -> store.v1.GatewayCors
 	7,  // 33: store.v1.GatewayExplainResponse.rate_limits:type_name -> store.v1.GatewayRateLimit
-	8,  // 34: store.v1.Gateway.Get:input_type -> store.v1.GatewayGetRequest
-	11, // 35: store.v1.Gateway.Explain:input_type -> store.v1.GatewayExplainRequest
-	9,  // 36: store.v1.Gateway.Get:output_type -> store.v1.GatewayGetResponse
-	12, // 37: store.v1.Gateway.Explain:output_type -> store.v1.GatewayExplainResponse
-	36, // [36:38] is the sub-list for method output_type
-	34, // [34:36] is the sub-list for method input_type
-	34, // [34:34] is the sub-list for extension type_name
-	34, // [34:34] is the sub-list for extension extendee
-	0,  // [0:34] is the sub-list for field type_name
+	29, // 34: store.v1.GatewayExplainResponse.targets:type_name -> store.v1.TargetSize
+	8,  // 35: store.v1.Gateway.Get:input_type -> store.v1.GatewayGetRequest
+	11, // 36: store.v1.Gateway.Explain:input_type -> store.v1.GatewayExplainRequest
+	9,  // 37: store.v1.Gateway.Get:output_type -> store.v1.GatewayGetResponse
+	12, // 38: store.v1.Gateway.Explain:output_type -> store.v1.GatewayExplainResponse
+	37, // [37:39] is the sub-list for method output_type
+	35, // [35:37] is the sub-list for method input_type
+	35, // [35:35] is the sub-list for extension type_name
+	35, // [35:35] is the sub-list for extension extendee
+	0,  // [0:35] is the sub-list for field type_name
 }
 
 func init() { file_store_v1_gateway_proto_init() }

@@ -31,6 +31,70 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// What the items are.
+type LeaseAttachments_Kind int32
+
+const (
+	// Items that the caller may not see. They have no names.
+	LeaseAttachments_KIND_UNSPECIFIED LeaseAttachments_Kind = 0
+	LeaseAttachments_KIND_KEY         LeaseAttachments_Kind = 1
+	// The registrations or heartbeats of instances, named SERVICE/ID.
+	LeaseAttachments_KIND_INSTANCE LeaseAttachments_Kind = 2
+	// The locks, semaphores, elections and barriers that the lease holds or waits for.
+	LeaseAttachments_KIND_LOCK LeaseAttachments_Kind = 3
+	// Ephemeral znodes.
+	LeaseAttachments_KIND_ZNODE LeaseAttachments_Kind = 4
+	// A ZooKeeper session, named by its id in hexadecimal.
+	LeaseAttachments_KIND_ZOOKEEPER_SESSION LeaseAttachments_Kind = 5
+)
+
+// Enum value maps for LeaseAttachments_Kind.
+var (
+	LeaseAttachments_Kind_name = map[int32]string{
+		0: "KIND_UNSPECIFIED",
+		1: "KIND_KEY",
+		2: "KIND_INSTANCE",
+		3: "KIND_LOCK",
+		4: "KIND_ZNODE",
+		5: "KIND_ZOOKEEPER_SESSION",
+	}
+	LeaseAttachments_Kind_value = map[string]int32{
+		"KIND_UNSPECIFIED":       0,
+		"KIND_KEY":               1,
+		"KIND_INSTANCE":          2,
+		"KIND_LOCK":              3,
+		"KIND_ZNODE":             4,
+		"KIND_ZOOKEEPER_SESSION": 5,
+	}
+)
+
+func (x LeaseAttachments_Kind) Enum() *LeaseAttachments_Kind {
+	p := new(LeaseAttachments_Kind)
+	*p = x
+	return p
+}
+
+func (x LeaseAttachments_Kind) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (LeaseAttachments_Kind) Descriptor() protoreflect.EnumDescriptor {
+	return file_store_v1_lease_proto_enumTypes[0].Descriptor()
+}
+
+func (LeaseAttachments_Kind) Type() protoreflect.EnumType {
+	return &file_store_v1_lease_proto_enumTypes[0]
+}
+
+func (x LeaseAttachments_Kind) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use LeaseAttachments_Kind.Descriptor instead.
+func (LeaseAttachments_Kind) EnumDescriptor() ([]byte, []int) {
+	return file_store_v1_lease_proto_rawDescGZIP(), []int{5, 0}
+}
+
 type LeaseGrantRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Namespace whose keys may be attached; empty means "default".
@@ -171,9 +235,12 @@ type LeaseRevokeRequest struct {
 	// Optional idempotency key that makes retries safe.
 	Operation *OperationId `protobuf:"bytes,2,opt,name=operation,proto3,oneof" json:"operation,omitempty"`
 	// NOT_FOUND/LEASE_NOT_FOUND if there is no such lease in the namespace.
-	LeaseId       int64 `protobuf:"varint,3,opt,name=lease_id,json=leaseId,proto3" json:"lease_id,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	LeaseId int64 `protobuf:"varint,3,opt,name=lease_id,json=leaseId,proto3" json:"lease_id,omitempty"`
+	// The `digest` of a preview. If it is set, and something was attached or detached since, the call fails with
+	// ABORTED/VERSION_CONFLICT. A cluster below feature level 15 ignores it.
+	ExpectedDigest []byte `protobuf:"bytes,4,opt,name=expected_digest,json=expectedDigest,proto3" json:"expected_digest,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *LeaseRevokeRequest) Reset() {
@@ -227,6 +294,190 @@ func (x *LeaseRevokeRequest) GetLeaseId() int64 {
 	return 0
 }
 
+func (x *LeaseRevokeRequest) GetExpectedDigest() []byte {
+	if x != nil {
+		return x.ExpectedDigest
+	}
+	return nil
+}
+
+type LeasePreviewRevokeRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Namespace of the lease; empty means "default".
+	Namespace     string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	LeaseId       int64  `protobuf:"varint,2,opt,name=lease_id,json=leaseId,proto3" json:"lease_id,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LeasePreviewRevokeRequest) Reset() {
+	*x = LeasePreviewRevokeRequest{}
+	mi := &file_store_v1_lease_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LeasePreviewRevokeRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LeasePreviewRevokeRequest) ProtoMessage() {}
+
+func (x *LeasePreviewRevokeRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_lease_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LeasePreviewRevokeRequest.ProtoReflect.Descriptor instead.
+func (*LeasePreviewRevokeRequest) Descriptor() ([]byte, []int) {
+	return file_store_v1_lease_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *LeasePreviewRevokeRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *LeasePreviewRevokeRequest) GetLeaseId() int64 {
+	if x != nil {
+		return x.LeaseId
+	}
+	return 0
+}
+
+type LeasePreviewRevokeResponse struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
+	// One item for each kind that the lease holds.
+	Attachments []*LeaseAttachments `protobuf:"bytes,2,rep,name=attachments,proto3" json:"attachments,omitempty"`
+	// Identifies all that is attached, but not its values.
+	Digest        []byte `protobuf:"bytes,3,opt,name=digest,proto3" json:"digest,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LeasePreviewRevokeResponse) Reset() {
+	*x = LeasePreviewRevokeResponse{}
+	mi := &file_store_v1_lease_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LeasePreviewRevokeResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LeasePreviewRevokeResponse) ProtoMessage() {}
+
+func (x *LeasePreviewRevokeResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_lease_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LeasePreviewRevokeResponse.ProtoReflect.Descriptor instead.
+func (*LeasePreviewRevokeResponse) Descriptor() ([]byte, []int) {
+	return file_store_v1_lease_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *LeasePreviewRevokeResponse) GetHeader() *ResponseHeader {
+	if x != nil {
+		return x.Header
+	}
+	return nil
+}
+
+func (x *LeasePreviewRevokeResponse) GetAttachments() []*LeaseAttachments {
+	if x != nil {
+		return x.Attachments
+	}
+	return nil
+}
+
+func (x *LeasePreviewRevokeResponse) GetDigest() []byte {
+	if x != nil {
+		return x.Digest
+	}
+	return nil
+}
+
+// The items of one kind that end with a lease.
+type LeaseAttachments struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Kind  LeaseAttachments_Kind  `protobuf:"varint,1,opt,name=kind,proto3,enum=store.v1.LeaseAttachments_Kind" json:"kind,omitempty"`
+	Count int64                  `protobuf:"varint,2,opt,name=count,proto3" json:"count,omitempty"`
+	// The first names; at most 1,000, and 256 KiB.
+	Names         [][]byte `protobuf:"bytes,3,rep,name=names,proto3" json:"names,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *LeaseAttachments) Reset() {
+	*x = LeaseAttachments{}
+	mi := &file_store_v1_lease_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LeaseAttachments) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LeaseAttachments) ProtoMessage() {}
+
+func (x *LeaseAttachments) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_lease_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LeaseAttachments.ProtoReflect.Descriptor instead.
+func (*LeaseAttachments) Descriptor() ([]byte, []int) {
+	return file_store_v1_lease_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *LeaseAttachments) GetKind() LeaseAttachments_Kind {
+	if x != nil {
+		return x.Kind
+	}
+	return LeaseAttachments_KIND_UNSPECIFIED
+}
+
+func (x *LeaseAttachments) GetCount() int64 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+func (x *LeaseAttachments) GetNames() [][]byte {
+	if x != nil {
+		return x.Names
+	}
+	return nil
+}
+
 type LeaseRevokeResponse struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
@@ -238,7 +489,7 @@ type LeaseRevokeResponse struct {
 
 func (x *LeaseRevokeResponse) Reset() {
 	*x = LeaseRevokeResponse{}
-	mi := &file_store_v1_lease_proto_msgTypes[3]
+	mi := &file_store_v1_lease_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -250,7 +501,7 @@ func (x *LeaseRevokeResponse) String() string {
 func (*LeaseRevokeResponse) ProtoMessage() {}
 
 func (x *LeaseRevokeResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_lease_proto_msgTypes[3]
+	mi := &file_store_v1_lease_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -263,7 +514,7 @@ func (x *LeaseRevokeResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseRevokeResponse.ProtoReflect.Descriptor instead.
 func (*LeaseRevokeResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_lease_proto_rawDescGZIP(), []int{3}
+	return file_store_v1_lease_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *LeaseRevokeResponse) GetHeader() *ResponseHeader {
@@ -292,7 +543,7 @@ type LeaseKeepAliveRequest struct {
 
 func (x *LeaseKeepAliveRequest) Reset() {
 	*x = LeaseKeepAliveRequest{}
-	mi := &file_store_v1_lease_proto_msgTypes[4]
+	mi := &file_store_v1_lease_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -304,7 +555,7 @@ func (x *LeaseKeepAliveRequest) String() string {
 func (*LeaseKeepAliveRequest) ProtoMessage() {}
 
 func (x *LeaseKeepAliveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_lease_proto_msgTypes[4]
+	mi := &file_store_v1_lease_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -317,7 +568,7 @@ func (x *LeaseKeepAliveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseKeepAliveRequest.ProtoReflect.Descriptor instead.
 func (*LeaseKeepAliveRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_lease_proto_rawDescGZIP(), []int{4}
+	return file_store_v1_lease_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *LeaseKeepAliveRequest) GetNamespace() string {
@@ -345,7 +596,7 @@ type LeaseKeepAliveResponse struct {
 
 func (x *LeaseKeepAliveResponse) Reset() {
 	*x = LeaseKeepAliveResponse{}
-	mi := &file_store_v1_lease_proto_msgTypes[5]
+	mi := &file_store_v1_lease_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -357,7 +608,7 @@ func (x *LeaseKeepAliveResponse) String() string {
 func (*LeaseKeepAliveResponse) ProtoMessage() {}
 
 func (x *LeaseKeepAliveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_lease_proto_msgTypes[5]
+	mi := &file_store_v1_lease_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -370,7 +621,7 @@ func (x *LeaseKeepAliveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseKeepAliveResponse.ProtoReflect.Descriptor instead.
 func (*LeaseKeepAliveResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_lease_proto_rawDescGZIP(), []int{5}
+	return file_store_v1_lease_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *LeaseKeepAliveResponse) GetHeader() *ResponseHeader {
@@ -401,7 +652,7 @@ type LeaseKeepAliveResult struct {
 
 func (x *LeaseKeepAliveResult) Reset() {
 	*x = LeaseKeepAliveResult{}
-	mi := &file_store_v1_lease_proto_msgTypes[6]
+	mi := &file_store_v1_lease_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -413,7 +664,7 @@ func (x *LeaseKeepAliveResult) String() string {
 func (*LeaseKeepAliveResult) ProtoMessage() {}
 
 func (x *LeaseKeepAliveResult) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_lease_proto_msgTypes[6]
+	mi := &file_store_v1_lease_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -426,7 +677,7 @@ func (x *LeaseKeepAliveResult) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseKeepAliveResult.ProtoReflect.Descriptor instead.
 func (*LeaseKeepAliveResult) Descriptor() ([]byte, []int) {
-	return file_store_v1_lease_proto_rawDescGZIP(), []int{6}
+	return file_store_v1_lease_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *LeaseKeepAliveResult) GetLeaseId() int64 {
@@ -463,7 +714,7 @@ type LeaseTimeToLiveRequest struct {
 
 func (x *LeaseTimeToLiveRequest) Reset() {
 	*x = LeaseTimeToLiveRequest{}
-	mi := &file_store_v1_lease_proto_msgTypes[7]
+	mi := &file_store_v1_lease_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -475,7 +726,7 @@ func (x *LeaseTimeToLiveRequest) String() string {
 func (*LeaseTimeToLiveRequest) ProtoMessage() {}
 
 func (x *LeaseTimeToLiveRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_lease_proto_msgTypes[7]
+	mi := &file_store_v1_lease_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -488,7 +739,7 @@ func (x *LeaseTimeToLiveRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseTimeToLiveRequest.ProtoReflect.Descriptor instead.
 func (*LeaseTimeToLiveRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_lease_proto_rawDescGZIP(), []int{7}
+	return file_store_v1_lease_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *LeaseTimeToLiveRequest) GetNamespace() string {
@@ -532,7 +783,7 @@ type LeaseTimeToLiveResponse struct {
 
 func (x *LeaseTimeToLiveResponse) Reset() {
 	*x = LeaseTimeToLiveResponse{}
-	mi := &file_store_v1_lease_proto_msgTypes[8]
+	mi := &file_store_v1_lease_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -544,7 +795,7 @@ func (x *LeaseTimeToLiveResponse) String() string {
 func (*LeaseTimeToLiveResponse) ProtoMessage() {}
 
 func (x *LeaseTimeToLiveResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_lease_proto_msgTypes[8]
+	mi := &file_store_v1_lease_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -557,7 +808,7 @@ func (x *LeaseTimeToLiveResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseTimeToLiveResponse.ProtoReflect.Descriptor instead.
 func (*LeaseTimeToLiveResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_lease_proto_rawDescGZIP(), []int{8}
+	return file_store_v1_lease_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *LeaseTimeToLiveResponse) GetHeader() *ResponseHeader {
@@ -625,7 +876,7 @@ type LeaseListRequest struct {
 
 func (x *LeaseListRequest) Reset() {
 	*x = LeaseListRequest{}
-	mi := &file_store_v1_lease_proto_msgTypes[9]
+	mi := &file_store_v1_lease_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -637,7 +888,7 @@ func (x *LeaseListRequest) String() string {
 func (*LeaseListRequest) ProtoMessage() {}
 
 func (x *LeaseListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_lease_proto_msgTypes[9]
+	mi := &file_store_v1_lease_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -650,7 +901,7 @@ func (x *LeaseListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseListRequest.ProtoReflect.Descriptor instead.
 func (*LeaseListRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_lease_proto_rawDescGZIP(), []int{9}
+	return file_store_v1_lease_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *LeaseListRequest) GetNamespace() string {
@@ -694,7 +945,7 @@ type LeaseListResponse struct {
 
 func (x *LeaseListResponse) Reset() {
 	*x = LeaseListResponse{}
-	mi := &file_store_v1_lease_proto_msgTypes[10]
+	mi := &file_store_v1_lease_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -706,7 +957,7 @@ func (x *LeaseListResponse) String() string {
 func (*LeaseListResponse) ProtoMessage() {}
 
 func (x *LeaseListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_lease_proto_msgTypes[10]
+	mi := &file_store_v1_lease_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -719,7 +970,7 @@ func (x *LeaseListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseListResponse.ProtoReflect.Descriptor instead.
 func (*LeaseListResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_lease_proto_rawDescGZIP(), []int{10}
+	return file_store_v1_lease_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *LeaseListResponse) GetHeader() *ResponseHeader {
@@ -756,7 +1007,7 @@ type LeaseInfo struct {
 
 func (x *LeaseInfo) Reset() {
 	*x = LeaseInfo{}
-	mi := &file_store_v1_lease_proto_msgTypes[11]
+	mi := &file_store_v1_lease_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -768,7 +1019,7 @@ func (x *LeaseInfo) String() string {
 func (*LeaseInfo) ProtoMessage() {}
 
 func (x *LeaseInfo) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_lease_proto_msgTypes[11]
+	mi := &file_store_v1_lease_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -781,7 +1032,7 @@ func (x *LeaseInfo) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LeaseInfo.ProtoReflect.Descriptor instead.
 func (*LeaseInfo) Descriptor() ([]byte, []int) {
-	return file_store_v1_lease_proto_rawDescGZIP(), []int{11}
+	return file_store_v1_lease_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *LeaseInfo) GetLeaseId() int64 {
@@ -820,13 +1071,33 @@ const file_store_v1_lease_proto_rawDesc = "" +
 	"\x12LeaseGrantResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12\x19\n" +
 	"\blease_id\x18\x02 \x01(\x03R\aleaseId\x12\x15\n" +
-	"\x06ttl_ms\x18\x03 \x01(\x03R\x05ttlMs\"\x95\x01\n" +
+	"\x06ttl_ms\x18\x03 \x01(\x03R\x05ttlMs\"\xbe\x01\n" +
 	"\x12LeaseRevokeRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x12\x19\n" +
-	"\blease_id\x18\x03 \x01(\x03R\aleaseIdB\f\n" +
+	"\blease_id\x18\x03 \x01(\x03R\aleaseId\x12'\n" +
+	"\x0fexpected_digest\x18\x04 \x01(\fR\x0eexpectedDigestB\f\n" +
 	"\n" +
-	"_operation\"a\n" +
+	"_operation\"T\n" +
+	"\x19LeasePreviewRevokeRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x19\n" +
+	"\blease_id\x18\x02 \x01(\x03R\aleaseId\"\xa4\x01\n" +
+	"\x1aLeasePreviewRevokeResponse\x120\n" +
+	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12<\n" +
+	"\vattachments\x18\x02 \x03(\v2\x1a.store.v1.LeaseAttachmentsR\vattachments\x12\x16\n" +
+	"\x06digest\x18\x03 \x01(\fR\x06digest\"\xed\x01\n" +
+	"\x10LeaseAttachments\x123\n" +
+	"\x04kind\x18\x01 \x01(\x0e2\x1f.store.v1.LeaseAttachments.KindR\x04kind\x12\x14\n" +
+	"\x05count\x18\x02 \x01(\x03R\x05count\x12\x14\n" +
+	"\x05names\x18\x03 \x03(\fR\x05names\"x\n" +
+	"\x04Kind\x12\x14\n" +
+	"\x10KIND_UNSPECIFIED\x10\x00\x12\f\n" +
+	"\bKIND_KEY\x10\x01\x12\x11\n" +
+	"\rKIND_INSTANCE\x10\x02\x12\r\n" +
+	"\tKIND_LOCK\x10\x03\x12\x0e\n" +
+	"\n" +
+	"KIND_ZNODE\x10\x04\x12\x1a\n" +
+	"\x16KIND_ZOOKEEPER_SESSION\x10\x05\"a\n" +
 	"\x13LeaseRevokeResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12\x18\n" +
 	"\adeleted\x18\x02 \x01(\x03R\adeleted\"R\n" +
@@ -865,10 +1136,11 @@ const file_store_v1_lease_proto_rawDesc = "" +
 	"\tLeaseInfo\x12\x19\n" +
 	"\blease_id\x18\x01 \x01(\x03R\aleaseId\x12$\n" +
 	"\x0egranted_ttl_ms\x18\x02 \x01(\x03R\fgrantedTtlMs\x12#\n" +
-	"\rattached_keys\x18\x03 \x01(\x03R\fattachedKeys2\xfa\x02\n" +
+	"\rattached_keys\x18\x03 \x01(\x03R\fattachedKeys2\xd6\x03\n" +
 	"\x05Lease\x12B\n" +
 	"\x05Grant\x12\x1b.store.v1.LeaseGrantRequest\x1a\x1c.store.v1.LeaseGrantResponse\x12E\n" +
-	"\x06Revoke\x12\x1c.store.v1.LeaseRevokeRequest\x1a\x1d.store.v1.LeaseRevokeResponse\x12R\n" +
+	"\x06Revoke\x12\x1c.store.v1.LeaseRevokeRequest\x1a\x1d.store.v1.LeaseRevokeResponse\x12Z\n" +
+	"\rPreviewRevoke\x12#.store.v1.LeasePreviewRevokeRequest\x1a$.store.v1.LeasePreviewRevokeResponse\x12R\n" +
 	"\tKeepAlive\x12\x1f.store.v1.LeaseKeepAliveRequest\x1a .store.v1.LeaseKeepAliveResponse(\x010\x01\x12Q\n" +
 	"\n" +
 	"TimeToLive\x12 .store.v1.LeaseTimeToLiveRequest\x1a!.store.v1.LeaseTimeToLiveResponse\x12?\n" +
@@ -887,50 +1159,60 @@ func file_store_v1_lease_proto_rawDescGZIP() []byte {
 	return file_store_v1_lease_proto_rawDescData
 }
 
-var file_store_v1_lease_proto_msgTypes = make([]protoimpl.MessageInfo, 12)
+var file_store_v1_lease_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
+var file_store_v1_lease_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_store_v1_lease_proto_goTypes = []any{
-	(*LeaseGrantRequest)(nil),       // 0: store.v1.LeaseGrantRequest
-	(*LeaseGrantResponse)(nil),      // 1: store.v1.LeaseGrantResponse
-	(*LeaseRevokeRequest)(nil),      // 2: store.v1.LeaseRevokeRequest
-	(*LeaseRevokeResponse)(nil),     // 3: store.v1.LeaseRevokeResponse
-	(*LeaseKeepAliveRequest)(nil),   // 4: store.v1.LeaseKeepAliveRequest
-	(*LeaseKeepAliveResponse)(nil),  // 5: store.v1.LeaseKeepAliveResponse
-	(*LeaseKeepAliveResult)(nil),    // 6: store.v1.LeaseKeepAliveResult
-	(*LeaseTimeToLiveRequest)(nil),  // 7: store.v1.LeaseTimeToLiveRequest
-	(*LeaseTimeToLiveResponse)(nil), // 8: store.v1.LeaseTimeToLiveResponse
-	(*LeaseListRequest)(nil),        // 9: store.v1.LeaseListRequest
-	(*LeaseListResponse)(nil),       // 10: store.v1.LeaseListResponse
-	(*LeaseInfo)(nil),               // 11: store.v1.LeaseInfo
-	(*OperationId)(nil),             // 12: store.v1.OperationId
-	(*ResponseHeader)(nil),          // 13: store.v1.ResponseHeader
-	(*ReadOptions)(nil),             // 14: store.v1.ReadOptions
+	(LeaseAttachments_Kind)(0),         // 0: store.v1.LeaseAttachments.Kind
+	(*LeaseGrantRequest)(nil),          // 1: store.v1.LeaseGrantRequest
+	(*LeaseGrantResponse)(nil),         // 2: store.v1.LeaseGrantResponse
+	(*LeaseRevokeRequest)(nil),         // 3: store.v1.LeaseRevokeRequest
+	(*LeasePreviewRevokeRequest)(nil),  // 4: store.v1.LeasePreviewRevokeRequest
+	(*LeasePreviewRevokeResponse)(nil), // 5: store.v1.LeasePreviewRevokeResponse
+	(*LeaseAttachments)(nil),           // 6: store.v1.LeaseAttachments
+	(*LeaseRevokeResponse)(nil),        // 7: store.v1.LeaseRevokeResponse
+	(*LeaseKeepAliveRequest)(nil),      // 8: store.v1.LeaseKeepAliveRequest
+	(*LeaseKeepAliveResponse)(nil),     // 9: store.v1.LeaseKeepAliveResponse
+	(*LeaseKeepAliveResult)(nil),       // 10: store.v1.LeaseKeepAliveResult
+	(*LeaseTimeToLiveRequest)(nil),     // 11: store.v1.LeaseTimeToLiveRequest
+	(*LeaseTimeToLiveResponse)(nil),    // 12: store.v1.LeaseTimeToLiveResponse
+	(*LeaseListRequest)(nil),           // 13: store.v1.LeaseListRequest
+	(*LeaseListResponse)(nil),          // 14: store.v1.LeaseListResponse
+	(*LeaseInfo)(nil),                  // 15: store.v1.LeaseInfo
+	(*OperationId)(nil),                // 16: store.v1.OperationId
+	(*ResponseHeader)(nil),             // 17: store.v1.ResponseHeader
+	(*ReadOptions)(nil),                // 18: store.v1.ReadOptions
 }
 var file_store_v1_lease_proto_depIdxs = []int32{
-	12, // 0: store.v1.LeaseGrantRequest.operation:type_name -> store.v1.OperationId
-	13, // 1: store.v1.LeaseGrantResponse.header:type_name -> store.v1.ResponseHeader
-	12, // 2: store.v1.LeaseRevokeRequest.operation:type_name -> store.v1.OperationId
-	13, // 3: store.v1.LeaseRevokeResponse.header:type_name -> store.v1.ResponseHeader
-	13, // 4: store.v1.LeaseKeepAliveResponse.header:type_name -> store.v1.ResponseHeader
-	6,  // 5: store.v1.LeaseKeepAliveResponse.results:type_name -> store.v1.LeaseKeepAliveResult
-	13, // 6: store.v1.LeaseTimeToLiveResponse.header:type_name -> store.v1.ResponseHeader
-	14, // 7: store.v1.LeaseListRequest.read:type_name -> store.v1.ReadOptions
-	13, // 8: store.v1.LeaseListResponse.header:type_name -> store.v1.ResponseHeader
-	11, // 9: store.v1.LeaseListResponse.leases:type_name -> store.v1.LeaseInfo
-	0,  // 10: store.v1.Lease.Grant:input_type -> store.v1.LeaseGrantRequest
-	2,  // 11: store.v1.Lease.Revoke:input_type -> store.v1.LeaseRevokeRequest
-	4,  // 12: store.v1.Lease.KeepAlive:input_type -> store.v1.LeaseKeepAliveRequest
-	7,  // 13: store.v1.Lease.TimeToLive:input_type -> store.v1.LeaseTimeToLiveRequest
-	9,  // 14: store.v1.Lease.List:input_type -> store.v1.LeaseListRequest
-	1,  // 15: store.v1.Lease.Grant:output_type -> store.v1.LeaseGrantResponse
-	3,  // 16: store.v1.Lease.Revoke:output_type -> store.v1.LeaseRevokeResponse
-	5,  // 17: store.v1.Lease.KeepAlive:output_type -> store.v1.LeaseKeepAliveResponse
-	8,  // 18: store.v1.Lease.TimeToLive:output_type -> store.v1.LeaseTimeToLiveResponse
-	10, // 19: store.v1.Lease.List:output_type -> store.v1.LeaseListResponse
-	15, // [15:20] is the sub-list for method output_type
-	10, // [10:15] is the sub-list for method input_type
-	10, // [10:10] is the sub-list for extension type_name
-	10, // [10:10] is the sub-list for extension extendee
-	0,  // [0:10] is the sub-list for field type_name
+	16, // 0: store.v1.LeaseGrantRequest.operation:type_name -> store.v1.OperationId
+	17, // 1: store.v1.LeaseGrantResponse.header:type_name -> store.v1.ResponseHeader
+	16, // 2: store.v1.LeaseRevokeRequest.operation:type_name -> store.v1.OperationId
+	17, // 3: store.v1.LeasePreviewRevokeResponse.header:type_name -> store.v1.ResponseHeader
+	6,  // 4: store.v1.LeasePreviewRevokeResponse.attachments:type_name -> store.v1.LeaseAttachments
+	0,  // 5: store.v1.LeaseAttachments.kind:type_name -> store.v1.LeaseAttachments.Kind
+	17, // 6: store.v1.LeaseRevokeResponse.header:type_name -> store.v1.ResponseHeader
+	17, // 7: store.v1.LeaseKeepAliveResponse.header:type_name -> store.v1.ResponseHeader
+	10, // 8: store.v1.LeaseKeepAliveResponse.results:type_name -> store.v1.LeaseKeepAliveResult
+	17, // 9: store.v1.LeaseTimeToLiveResponse.header:type_name -> store.v1.ResponseHeader
+	18, // 10: store.v1.LeaseListRequest.read:type_name -> store.v1.ReadOptions
+	17, // 11: store.v1.LeaseListResponse.header:type_name -> store.v1.ResponseHeader
+	15, // 12: store.v1.LeaseListResponse.leases:type_name -> store.v1.LeaseInfo
+	1,  // 13: store.v1.Lease.Grant:input_type -> store.v1.LeaseGrantRequest
+	3,  // 14: store.v1.Lease.Revoke:input_type -> store.v1.LeaseRevokeRequest
+	4,  // 15: store.v1.Lease.PreviewRevoke:input_type -> store.v1.LeasePreviewRevokeRequest
+	8,  // 16: store.v1.Lease.KeepAlive:input_type -> store.v1.LeaseKeepAliveRequest
+	11, // 17: store.v1.Lease.TimeToLive:input_type -> store.v1.LeaseTimeToLiveRequest
+	13, // 18: store.v1.Lease.List:input_type -> store.v1.LeaseListRequest
+	2,  // 19: store.v1.Lease.Grant:output_type -> store.v1.LeaseGrantResponse
+	7,  // 20: store.v1.Lease.Revoke:output_type -> store.v1.LeaseRevokeResponse
+	5,  // 21: store.v1.Lease.PreviewRevoke:output_type -> store.v1.LeasePreviewRevokeResponse
+	9,  // 22: store.v1.Lease.KeepAlive:output_type -> store.v1.LeaseKeepAliveResponse
+	12, // 23: store.v1.Lease.TimeToLive:output_type -> store.v1.LeaseTimeToLiveResponse
+	14, // 24: store.v1.Lease.List:output_type -> store.v1.LeaseListResponse
+	19, // [19:25] is the sub-list for method output_type
+	13, // [13:19] is the sub-list for method input_type
+	13, // [13:13] is the sub-list for extension type_name
+	13, // [13:13] is the sub-list for extension extendee
+	0,  // [0:13] is the sub-list for field type_name
 }
 
 func init() { file_store_v1_lease_proto_init() }
@@ -946,13 +1228,14 @@ func file_store_v1_lease_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_store_v1_lease_proto_rawDesc), len(file_store_v1_lease_proto_rawDesc)),
-			NumEnums:      0,
-			NumMessages:   12,
+			NumEnums:      1,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
 		GoTypes:           file_store_v1_lease_proto_goTypes,
 		DependencyIndexes: file_store_v1_lease_proto_depIdxs,
+		EnumInfos:         file_store_v1_lease_proto_enumTypes,
 		MessageInfos:      file_store_v1_lease_proto_msgTypes,
 	}.Build()
 	File_store_v1_lease_proto = out.File

@@ -29,11 +29,12 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Lease_Grant_FullMethodName      = "/store.v1.Lease/Grant"
-	Lease_Revoke_FullMethodName     = "/store.v1.Lease/Revoke"
-	Lease_KeepAlive_FullMethodName  = "/store.v1.Lease/KeepAlive"
-	Lease_TimeToLive_FullMethodName = "/store.v1.Lease/TimeToLive"
-	Lease_List_FullMethodName       = "/store.v1.Lease/List"
+	Lease_Grant_FullMethodName         = "/store.v1.Lease/Grant"
+	Lease_Revoke_FullMethodName        = "/store.v1.Lease/Revoke"
+	Lease_PreviewRevoke_FullMethodName = "/store.v1.Lease/PreviewRevoke"
+	Lease_KeepAlive_FullMethodName     = "/store.v1.Lease/KeepAlive"
+	Lease_TimeToLive_FullMethodName    = "/store.v1.Lease/TimeToLive"
+	Lease_List_FullMethodName          = "/store.v1.Lease/List"
 )
 
 // LeaseClient is the client API for Lease service.
@@ -44,6 +45,8 @@ type LeaseClient interface {
 	Grant(ctx context.Context, in *LeaseGrantRequest, opts ...grpc.CallOption) (*LeaseGrantResponse, error)
 	// Revokes a lease and deletes its keys, all at one revision.
 	Revoke(ctx context.Context, in *LeaseRevokeRequest, opts ...grpc.CallOption) (*LeaseRevokeResponse, error)
+	// The dry run of Revoke: returns what it would delete, and fails if it would. It changes nothing.
+	PreviewRevoke(ctx context.Context, in *LeasePreviewRevokeRequest, opts ...grpc.CallOption) (*LeasePreviewRevokeResponse, error)
 	// Renews leases; one message can renew many. The leader responds only after a quorum has confirmed its leadership.
 	KeepAlive(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[LeaseKeepAliveRequest, LeaseKeepAliveResponse], error)
 	// Returns the remaining time to live of a lease.
@@ -74,6 +77,16 @@ func (c *leaseClient) Revoke(ctx context.Context, in *LeaseRevokeRequest, opts .
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(LeaseRevokeResponse)
 	err := c.cc.Invoke(ctx, Lease_Revoke_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *leaseClient) PreviewRevoke(ctx context.Context, in *LeasePreviewRevokeRequest, opts ...grpc.CallOption) (*LeasePreviewRevokeResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(LeasePreviewRevokeResponse)
+	err := c.cc.Invoke(ctx, Lease_PreviewRevoke_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -121,6 +134,8 @@ type LeaseServer interface {
 	Grant(context.Context, *LeaseGrantRequest) (*LeaseGrantResponse, error)
 	// Revokes a lease and deletes its keys, all at one revision.
 	Revoke(context.Context, *LeaseRevokeRequest) (*LeaseRevokeResponse, error)
+	// The dry run of Revoke: returns what it would delete, and fails if it would. It changes nothing.
+	PreviewRevoke(context.Context, *LeasePreviewRevokeRequest) (*LeasePreviewRevokeResponse, error)
 	// Renews leases; one message can renew many. The leader responds only after a quorum has confirmed its leadership.
 	KeepAlive(grpc.BidiStreamingServer[LeaseKeepAliveRequest, LeaseKeepAliveResponse]) error
 	// Returns the remaining time to live of a lease.
@@ -142,6 +157,9 @@ func (UnimplementedLeaseServer) Grant(context.Context, *LeaseGrantRequest) (*Lea
 }
 func (UnimplementedLeaseServer) Revoke(context.Context, *LeaseRevokeRequest) (*LeaseRevokeResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Revoke not implemented")
+}
+func (UnimplementedLeaseServer) PreviewRevoke(context.Context, *LeasePreviewRevokeRequest) (*LeasePreviewRevokeResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method PreviewRevoke not implemented")
 }
 func (UnimplementedLeaseServer) KeepAlive(grpc.BidiStreamingServer[LeaseKeepAliveRequest, LeaseKeepAliveResponse]) error {
 	return status.Error(codes.Unimplemented, "method KeepAlive not implemented")
@@ -209,6 +227,24 @@ func _Lease_Revoke_Handler(srv interface{}, ctx context.Context, dec func(interf
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Lease_PreviewRevoke_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(LeasePreviewRevokeRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(LeaseServer).PreviewRevoke(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Lease_PreviewRevoke_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(LeaseServer).PreviewRevoke(ctx, req.(*LeasePreviewRevokeRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 func _Lease_KeepAlive_Handler(srv interface{}, stream grpc.ServerStream) error {
 	return srv.(LeaseServer).KeepAlive(&grpc.GenericServerStream[LeaseKeepAliveRequest, LeaseKeepAliveResponse]{ServerStream: stream})
 }
@@ -266,6 +302,10 @@ var Lease_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Revoke",
 			Handler:    _Lease_Revoke_Handler,
+		},
+		{
+			MethodName: "PreviewRevoke",
+			Handler:    _Lease_PreviewRevoke_Handler,
 		},
 		{
 			MethodName: "TimeToLive",

@@ -1286,7 +1286,9 @@ type ListLocksRequest struct {
 	// Only names after this one; empty starts at the first.
 	After string `protobuf:"bytes,4,opt,name=after,proto3" json:"after,omitempty"`
 	// Maximum number of locks, 0 to 1,000; 0 means 1,000.
-	Limit         int32 `protobuf:"varint,5,opt,name=limit,proto3" json:"limit,omitempty"`
+	Limit int32 `protobuf:"varint,5,opt,name=limit,proto3" json:"limit,omitempty"`
+	// Leaves out the locks that the caller may not read. A caller that may read none of the requested names is still denied.
+	ReadableOnly  bool `protobuf:"varint,6,opt,name=readable_only,json=readableOnly,proto3" json:"readable_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1354,6 +1356,13 @@ func (x *ListLocksRequest) GetLimit() int32 {
 		return x.Limit
 	}
 	return 0
+}
+
+func (x *ListLocksRequest) GetReadableOnly() bool {
+	if x != nil {
+		return x.ReadableOnly
+	}
+	return false
 }
 
 type ListLocksResponse struct {
@@ -2321,13 +2330,14 @@ const file_store_v1_lock_proto_rawDesc = "" +
 	"\awaiters\x18\x03 \x03(\v2\x14.store.v1.LockWaiterR\awaiters\x12!\n" +
 	"\fholder_count\x18\x04 \x01(\x05R\vholderCount\x12!\n" +
 	"\fwaiter_count\x18\x05 \x01(\x05R\vwaiterCount\x12\x18\n" +
-	"\apermits\x18\x06 \x01(\x05R\apermits\"\x9f\x01\n" +
+	"\apermits\x18\x06 \x01(\x05R\apermits\"\xc4\x01\n" +
 	"\x10ListLocksRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
 	"\x06prefix\x18\x02 \x01(\tR\x06prefix\x12)\n" +
 	"\x04read\x18\x03 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\x12\x14\n" +
 	"\x05after\x18\x04 \x01(\tR\x05after\x12\x14\n" +
-	"\x05limit\x18\x05 \x01(\x05R\x05limit\"\x86\x01\n" +
+	"\x05limit\x18\x05 \x01(\x05R\x05limit\x12#\n" +
+	"\rreadable_only\x18\x06 \x01(\bR\freadableOnly\"\x86\x01\n" +
 	"\x11ListLocksResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12+\n" +
 	"\x05locks\x18\x02 \x03(\v2\x15.store.v1.LockSummaryR\x05locks\x12\x12\n" +

@@ -294,7 +294,12 @@ func (x *RegionSelection) GetSecretGroups() []string {
 }
 
 type RegionStatusRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Serves a caller without READ on CLUSTER too. It gets only the copies, failovers and moved homes of the services and groups
+	// that it may read, and of each link only the region.
+	ReadableOnly bool `protobuf:"varint,1,opt,name=readable_only,json=readableOnly,proto3" json:"readable_only,omitempty"`
+	// A dry run of Evacuate: returns the status as it would be directly after that call. A member of 0.4.0 ignores this field.
+	IfEvacuated   *bool `protobuf:"varint,2,opt,name=if_evacuated,json=ifEvacuated,proto3,oneof" json:"if_evacuated,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -329,6 +334,20 @@ func (*RegionStatusRequest) Descriptor() ([]byte, []int) {
 	return file_store_v1_regions_proto_rawDescGZIP(), []int{2}
 }
 
+func (x *RegionStatusRequest) GetReadableOnly() bool {
+	if x != nil {
+		return x.ReadableOnly
+	}
+	return false
+}
+
+func (x *RegionStatusRequest) GetIfEvacuated() bool {
+	if x != nil && x.IfEvacuated != nil {
+		return *x.IfEvacuated
+	}
+	return false
+}
+
 type RegionStatusResponse struct {
 	state  protoimpl.MessageState `protogen:"open.v1"`
 	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
@@ -342,6 +361,8 @@ type RegionStatusResponse struct {
 	Evacuated bool              `protobuf:"varint,6,opt,name=evacuated,proto3" json:"evacuated,omitempty"`
 	// During an evacuation, the number of services that have instances but no failover policy.
 	WithoutFailover int32 `protobuf:"varint,7,opt,name=without_failover,json=withoutFailover,proto3" json:"without_failover,omitempty"`
+	// The first 100 of them that the caller may read, as NAMESPACE/SERVICE, sorted.
+	WithoutFailoverNames []string `protobuf:"bytes,10,rep,name=without_failover_names,json=withoutFailoverNames,proto3" json:"without_failover_names,omitempty"`
 	// The regions that copy from this one, by name. A member forgets them when it restarts, and a week after their last contact.
 	CopyingRegions []*CopyingRegion `protobuf:"bytes,8,rep,name=copying_regions,json=copyingRegions,proto3" json:"copying_regions,omitempty"`
 	// What must be reconciled after a group's home has moved; at most 1,000.
@@ -427,6 +448,13 @@ func (x *RegionStatusResponse) GetWithoutFailover() int32 {
 		return x.WithoutFailover
 	}
 	return 0
+}
+
+func (x *RegionStatusResponse) GetWithoutFailoverNames() []string {
+	if x != nil {
+		return x.WithoutFailoverNames
+	}
+	return nil
 }
 
 func (x *RegionStatusResponse) GetCopyingRegions() []*CopyingRegion {
@@ -2577,8 +2605,11 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"\x0fRegionSelection\x12\x1a\n" +
 	"\bservices\x18\x01 \x03(\tR\bservices\x12\x16\n" +
 	"\x06groups\x18\x02 \x03(\tR\x06groups\x12#\n" +
-	"\rsecret_groups\x18\x03 \x03(\tR\fsecretGroups\"\x15\n" +
-	"\x13RegionStatusRequest\"\xbd\x03\n" +
+	"\rsecret_groups\x18\x03 \x03(\tR\fsecretGroups\"s\n" +
+	"\x13RegionStatusRequest\x12#\n" +
+	"\rreadable_only\x18\x01 \x01(\bR\freadableOnly\x12&\n" +
+	"\fif_evacuated\x18\x02 \x01(\bH\x00R\vifEvacuated\x88\x01\x01B\x0f\n" +
+	"\r_if_evacuated\"\xf3\x03\n" +
 	"\x14RegionStatusResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12\x16\n" +
 	"\x06region\x18\x02 \x01(\tR\x06region\x12*\n" +
@@ -2586,7 +2617,9 @@ const file_store_v1_regions_proto_rawDesc = "" +
 	"\aimports\x18\x04 \x03(\v2\x16.store.v1.RegionImportR\aimports\x126\n" +
 	"\tfailovers\x18\x05 \x03(\v2\x18.store.v1.FailoverStatusR\tfailovers\x12\x1c\n" +
 	"\tevacuated\x18\x06 \x01(\bR\tevacuated\x12)\n" +
-	"\x10without_failover\x18\a \x01(\x05R\x0fwithoutFailover\x12@\n" +
+	"\x10without_failover\x18\a \x01(\x05R\x0fwithoutFailover\x124\n" +
+	"\x16without_failover_names\x18\n" +
+	" \x03(\tR\x14withoutFailoverNames\x12@\n" +
 	"\x0fcopying_regions\x18\b \x03(\v2\x17.store.v1.CopyingRegionR\x0ecopyingRegions\x12:\n" +
 	"\rhome_problems\x18\t \x03(\v2\x15.store.v1.HomeProblemR\fhomeProblems\"\x81\x01\n" +
 	"\rCopyingRegion\x12\x16\n" +
@@ -2926,6 +2959,7 @@ func file_store_v1_regions_proto_init() {
 	file_store_v1_common_proto_init()
 	file_store_v1_config_proto_init()
 	file_store_v1_discovery_proto_init()
+	file_store_v1_regions_proto_msgTypes[2].OneofWrappers = []any{}
 	file_store_v1_regions_proto_msgTypes[11].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{

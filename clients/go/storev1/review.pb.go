@@ -445,6 +445,7 @@ type ReviewChange struct {
 	//	*ReviewChange_SetRetention
 	//	*ReviewChange_Purge
 	//	*ReviewChange_Apply
+	//	*ReviewChange_AbortGray
 	Write         isReviewChange_Write `protobuf_oneof:"write"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -577,6 +578,15 @@ func (x *ReviewChange) GetApply() *ConfigApplyRequest {
 	return nil
 }
 
+func (x *ReviewChange) GetAbortGray() *ConfigEndGrayRequest {
+	if x != nil {
+		if x, ok := x.Write.(*ReviewChange_AbortGray); ok {
+			return x.AbortGray
+		}
+	}
+	return nil
+}
+
 type isReviewChange_Write interface {
 	isReviewChange_Write()
 }
@@ -622,6 +632,11 @@ type ReviewChange_Apply struct {
 	Apply *ConfigApplyRequest `protobuf:"bytes,10,opt,name=apply,proto3,oneof"`
 }
 
+type ReviewChange_AbortGray struct {
+	// Only for Preview, because an abort never needs approval.
+	AbortGray *ConfigEndGrayRequest `protobuf:"bytes,11,opt,name=abort_gray,json=abortGray,proto3,oneof"`
+}
+
 func (*ReviewChange_Publish) isReviewChange_Write() {}
 
 func (*ReviewChange_Rollback) isReviewChange_Write() {}
@@ -641,6 +656,8 @@ func (*ReviewChange_SetRetention) isReviewChange_Write() {}
 func (*ReviewChange_Purge) isReviewChange_Write() {}
 
 func (*ReviewChange_Apply) isReviewChange_Write() {}
+
+func (*ReviewChange_AbortGray) isReviewChange_Write() {}
 
 // A change request, without its content.
 type ChangeRequest struct {
@@ -863,6 +880,204 @@ func (x *ReviewTarget) GetSchema() bool {
 	return false
 }
 
+type ReviewPreviewRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Namespace; empty means "default".
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	// Its field `allow` has no effect.
+	Change        *ReviewChange `protobuf:"bytes,2,opt,name=change,proto3" json:"change,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReviewPreviewRequest) Reset() {
+	*x = ReviewPreviewRequest{}
+	mi := &file_store_v1_review_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReviewPreviewRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReviewPreviewRequest) ProtoMessage() {}
+
+func (x *ReviewPreviewRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_review_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReviewPreviewRequest.ProtoReflect.Descriptor instead.
+func (*ReviewPreviewRequest) Descriptor() ([]byte, []int) {
+	return file_store_v1_review_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *ReviewPreviewRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ReviewPreviewRequest) GetChange() *ReviewChange {
+	if x != nil {
+		return x.Change
+	}
+	return nil
+}
+
+type ReviewPreviewResponse struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
+	// False if everything already is as the write wants it.
+	Changes bool `protobuf:"varint,2,opt,name=changes,proto3" json:"changes,omitempty"`
+	// Whether the write must be submitted as a change request, or override a rule.
+	NeedsApproval bool `protobuf:"varint,3,opt,name=needs_approval,json=needsApproval,proto3" json:"needs_approval,omitempty"`
+	// Whether a rule covers the write, but it is the step of a canary release that needs no further approval.
+	Exempt bool `protobuf:"varint,4,opt,name=exempt,proto3" json:"exempt,omitempty"`
+	// The harms that the write, or its change request, must allow.
+	Harms []*ReviewHarm `protobuf:"bytes,5,rep,name=harms,proto3" json:"harms,omitempty"`
+	// The write's other warnings.
+	Warnings      []string `protobuf:"bytes,6,rep,name=warnings,proto3" json:"warnings,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReviewPreviewResponse) Reset() {
+	*x = ReviewPreviewResponse{}
+	mi := &file_store_v1_review_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReviewPreviewResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReviewPreviewResponse) ProtoMessage() {}
+
+func (x *ReviewPreviewResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_review_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReviewPreviewResponse.ProtoReflect.Descriptor instead.
+func (*ReviewPreviewResponse) Descriptor() ([]byte, []int) {
+	return file_store_v1_review_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *ReviewPreviewResponse) GetHeader() *ResponseHeader {
+	if x != nil {
+		return x.Header
+	}
+	return nil
+}
+
+func (x *ReviewPreviewResponse) GetChanges() bool {
+	if x != nil {
+		return x.Changes
+	}
+	return false
+}
+
+func (x *ReviewPreviewResponse) GetNeedsApproval() bool {
+	if x != nil {
+		return x.NeedsApproval
+	}
+	return false
+}
+
+func (x *ReviewPreviewResponse) GetExempt() bool {
+	if x != nil {
+		return x.Exempt
+	}
+	return false
+}
+
+func (x *ReviewPreviewResponse) GetHarms() []*ReviewHarm {
+	if x != nil {
+		return x.Harms
+	}
+	return nil
+}
+
+func (x *ReviewPreviewResponse) GetWarnings() []string {
+	if x != nil {
+		return x.Warnings
+	}
+	return nil
+}
+
+// A harm that a write would do.
+type ReviewHarm struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Its name in ConfigPublishRequest.allow.
+	Id string `protobuf:"bytes,1,opt,name=id,proto3" json:"id,omitempty"`
+	// At most 9 sentences.
+	Descriptions  []string `protobuf:"bytes,2,rep,name=descriptions,proto3" json:"descriptions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReviewHarm) Reset() {
+	*x = ReviewHarm{}
+	mi := &file_store_v1_review_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReviewHarm) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReviewHarm) ProtoMessage() {}
+
+func (x *ReviewHarm) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_review_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReviewHarm.ProtoReflect.Descriptor instead.
+func (*ReviewHarm) Descriptor() ([]byte, []int) {
+	return file_store_v1_review_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *ReviewHarm) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *ReviewHarm) GetDescriptions() []string {
+	if x != nil {
+		return x.Descriptions
+	}
+	return nil
+}
+
 type ReviewSubmitRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// Namespace; empty means "default".
@@ -879,7 +1094,7 @@ type ReviewSubmitRequest struct {
 
 func (x *ReviewSubmitRequest) Reset() {
 	*x = ReviewSubmitRequest{}
-	mi := &file_store_v1_review_proto_msgTypes[8]
+	mi := &file_store_v1_review_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -891,7 +1106,7 @@ func (x *ReviewSubmitRequest) String() string {
 func (*ReviewSubmitRequest) ProtoMessage() {}
 
 func (x *ReviewSubmitRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_review_proto_msgTypes[8]
+	mi := &file_store_v1_review_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -904,7 +1119,7 @@ func (x *ReviewSubmitRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviewSubmitRequest.ProtoReflect.Descriptor instead.
 func (*ReviewSubmitRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_review_proto_rawDescGZIP(), []int{8}
+	return file_store_v1_review_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ReviewSubmitRequest) GetNamespace() string {
@@ -950,7 +1165,7 @@ type ReviewSubmitResponse struct {
 
 func (x *ReviewSubmitResponse) Reset() {
 	*x = ReviewSubmitResponse{}
-	mi := &file_store_v1_review_proto_msgTypes[9]
+	mi := &file_store_v1_review_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -962,7 +1177,7 @@ func (x *ReviewSubmitResponse) String() string {
 func (*ReviewSubmitResponse) ProtoMessage() {}
 
 func (x *ReviewSubmitResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_review_proto_msgTypes[9]
+	mi := &file_store_v1_review_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -975,7 +1190,7 @@ func (x *ReviewSubmitResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviewSubmitResponse.ProtoReflect.Descriptor instead.
 func (*ReviewSubmitResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_review_proto_rawDescGZIP(), []int{9}
+	return file_store_v1_review_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ReviewSubmitResponse) GetHeader() *ResponseHeader {
@@ -1023,7 +1238,7 @@ type ReviewListRequest struct {
 
 func (x *ReviewListRequest) Reset() {
 	*x = ReviewListRequest{}
-	mi := &file_store_v1_review_proto_msgTypes[10]
+	mi := &file_store_v1_review_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1035,7 +1250,7 @@ func (x *ReviewListRequest) String() string {
 func (*ReviewListRequest) ProtoMessage() {}
 
 func (x *ReviewListRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_review_proto_msgTypes[10]
+	mi := &file_store_v1_review_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1048,7 +1263,7 @@ func (x *ReviewListRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviewListRequest.ProtoReflect.Descriptor instead.
 func (*ReviewListRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_review_proto_rawDescGZIP(), []int{10}
+	return file_store_v1_review_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *ReviewListRequest) GetNamespace() string {
@@ -1098,7 +1313,7 @@ type ReviewListResponse struct {
 
 func (x *ReviewListResponse) Reset() {
 	*x = ReviewListResponse{}
-	mi := &file_store_v1_review_proto_msgTypes[11]
+	mi := &file_store_v1_review_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1110,7 +1325,7 @@ func (x *ReviewListResponse) String() string {
 func (*ReviewListResponse) ProtoMessage() {}
 
 func (x *ReviewListResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_review_proto_msgTypes[11]
+	mi := &file_store_v1_review_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1123,7 +1338,7 @@ func (x *ReviewListResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviewListResponse.ProtoReflect.Descriptor instead.
 func (*ReviewListResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_review_proto_rawDescGZIP(), []int{11}
+	return file_store_v1_review_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ReviewListResponse) GetHeader() *ResponseHeader {
@@ -1161,7 +1376,7 @@ type ReviewGetRequest struct {
 
 func (x *ReviewGetRequest) Reset() {
 	*x = ReviewGetRequest{}
-	mi := &file_store_v1_review_proto_msgTypes[12]
+	mi := &file_store_v1_review_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1173,7 +1388,7 @@ func (x *ReviewGetRequest) String() string {
 func (*ReviewGetRequest) ProtoMessage() {}
 
 func (x *ReviewGetRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_review_proto_msgTypes[12]
+	mi := &file_store_v1_review_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1186,7 +1401,7 @@ func (x *ReviewGetRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviewGetRequest.ProtoReflect.Descriptor instead.
 func (*ReviewGetRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_review_proto_rawDescGZIP(), []int{12}
+	return file_store_v1_review_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ReviewGetRequest) GetNamespace() string {
@@ -1233,7 +1448,7 @@ type ReviewGetResponse struct {
 
 func (x *ReviewGetResponse) Reset() {
 	*x = ReviewGetResponse{}
-	mi := &file_store_v1_review_proto_msgTypes[13]
+	mi := &file_store_v1_review_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1245,7 +1460,7 @@ func (x *ReviewGetResponse) String() string {
 func (*ReviewGetResponse) ProtoMessage() {}
 
 func (x *ReviewGetResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_review_proto_msgTypes[13]
+	mi := &file_store_v1_review_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1258,7 +1473,7 @@ func (x *ReviewGetResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviewGetResponse.ProtoReflect.Descriptor instead.
 func (*ReviewGetResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_review_proto_rawDescGZIP(), []int{13}
+	return file_store_v1_review_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *ReviewGetResponse) GetHeader() *ResponseHeader {
@@ -1313,7 +1528,7 @@ type ReviewDiff struct {
 
 func (x *ReviewDiff) Reset() {
 	*x = ReviewDiff{}
-	mi := &file_store_v1_review_proto_msgTypes[14]
+	mi := &file_store_v1_review_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1325,7 +1540,7 @@ func (x *ReviewDiff) String() string {
 func (*ReviewDiff) ProtoMessage() {}
 
 func (x *ReviewDiff) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_review_proto_msgTypes[14]
+	mi := &file_store_v1_review_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1338,7 +1553,7 @@ func (x *ReviewDiff) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviewDiff.ProtoReflect.Descriptor instead.
 func (*ReviewDiff) Descriptor() ([]byte, []int) {
-	return file_store_v1_review_proto_rawDescGZIP(), []int{14}
+	return file_store_v1_review_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ReviewDiff) GetTarget() string {
@@ -1384,7 +1599,7 @@ type ReviewDecisionRequest struct {
 
 func (x *ReviewDecisionRequest) Reset() {
 	*x = ReviewDecisionRequest{}
-	mi := &file_store_v1_review_proto_msgTypes[15]
+	mi := &file_store_v1_review_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1396,7 +1611,7 @@ func (x *ReviewDecisionRequest) String() string {
 func (*ReviewDecisionRequest) ProtoMessage() {}
 
 func (x *ReviewDecisionRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_review_proto_msgTypes[15]
+	mi := &file_store_v1_review_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1409,7 +1624,7 @@ func (x *ReviewDecisionRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviewDecisionRequest.ProtoReflect.Descriptor instead.
 func (*ReviewDecisionRequest) Descriptor() ([]byte, []int) {
-	return file_store_v1_review_proto_rawDescGZIP(), []int{15}
+	return file_store_v1_review_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *ReviewDecisionRequest) GetNamespace() string {
@@ -1456,7 +1671,7 @@ type ReviewDecisionResponse struct {
 
 func (x *ReviewDecisionResponse) Reset() {
 	*x = ReviewDecisionResponse{}
-	mi := &file_store_v1_review_proto_msgTypes[16]
+	mi := &file_store_v1_review_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1468,7 +1683,7 @@ func (x *ReviewDecisionResponse) String() string {
 func (*ReviewDecisionResponse) ProtoMessage() {}
 
 func (x *ReviewDecisionResponse) ProtoReflect() protoreflect.Message {
-	mi := &file_store_v1_review_proto_msgTypes[16]
+	mi := &file_store_v1_review_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1481,7 +1696,7 @@ func (x *ReviewDecisionResponse) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ReviewDecisionResponse.ProtoReflect.Descriptor instead.
 func (*ReviewDecisionResponse) Descriptor() ([]byte, []int) {
-	return file_store_v1_review_proto_rawDescGZIP(), []int{16}
+	return file_store_v1_review_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *ReviewDecisionResponse) GetHeader() *ResponseHeader {
@@ -1549,7 +1764,7 @@ const file_store_v1_review_proto_rawDesc = "" +
 	"\x17ReviewListRulesResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12*\n" +
 	"\x05rules\x18\x02 \x03(\v2\x14.store.v1.ReviewRuleR\x05rules\x12\x1a\n" +
-	"\bwarnings\x18\x03 \x03(\tR\bwarnings\"\x9a\x05\n" +
+	"\bwarnings\x18\x03 \x03(\tR\bwarnings\"\xdb\x05\n" +
 	"\fReviewChange\x12:\n" +
 	"\apublish\x18\x01 \x01(\v2\x1e.store.v1.ConfigPublishRequestH\x00R\apublish\x12=\n" +
 	"\brollback\x18\x02 \x01(\v2\x1f.store.v1.ConfigRollbackRequestH\x00R\brollback\x127\n" +
@@ -1563,7 +1778,9 @@ const file_store_v1_review_proto_rawDesc = "" +
 	"\rset_retention\x18\b \x01(\v2#.store.v1.ConfigSetRetentionRequestH\x00R\fsetRetention\x124\n" +
 	"\x05purge\x18\t \x01(\v2\x1c.store.v1.ConfigPurgeRequestH\x00R\x05purge\x124\n" +
 	"\x05apply\x18\n" +
-	" \x01(\v2\x1c.store.v1.ConfigApplyRequestH\x00R\x05applyB\a\n" +
+	" \x01(\v2\x1c.store.v1.ConfigApplyRequestH\x00R\x05apply\x12?\n" +
+	"\n" +
+	"abort_gray\x18\v \x01(\v2\x1e.store.v1.ConfigEndGrayRequestH\x00R\tabortGrayB\a\n" +
 	"\x05write\"\xc5\x04\n" +
 	"\rChangeRequest\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x03R\x02id\x123\n" +
@@ -1593,7 +1810,21 @@ const file_store_v1_review_proto_rawDesc = "" +
 	"\x05group\x18\x01 \x01(\tR\x05group\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12!\n" +
 	"\fbase_version\x18\x03 \x01(\x03R\vbaseVersion\x12\x16\n" +
-	"\x06schema\x18\x04 \x01(\bR\x06schema\"\xc5\x01\n" +
+	"\x06schema\x18\x04 \x01(\bR\x06schema\"d\n" +
+	"\x14ReviewPreviewRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12.\n" +
+	"\x06change\x18\x02 \x01(\v2\x16.store.v1.ReviewChangeR\x06change\"\xea\x01\n" +
+	"\x15ReviewPreviewResponse\x120\n" +
+	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12\x18\n" +
+	"\achanges\x18\x02 \x01(\bR\achanges\x12%\n" +
+	"\x0eneeds_approval\x18\x03 \x01(\bR\rneedsApproval\x12\x16\n" +
+	"\x06exempt\x18\x04 \x01(\bR\x06exempt\x12*\n" +
+	"\x05harms\x18\x05 \x03(\v2\x14.store.v1.ReviewHarmR\x05harms\x12\x1a\n" +
+	"\bwarnings\x18\x06 \x03(\tR\bwarnings\"@\n" +
+	"\n" +
+	"ReviewHarm\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\tR\x02id\x12\"\n" +
+	"\fdescriptions\x18\x02 \x03(\tR\fdescriptions\"\xc5\x01\n" +
 	"\x13ReviewSubmitRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x128\n" +
 	"\toperation\x18\x02 \x01(\v2\x15.store.v1.OperationIdH\x00R\toperation\x88\x01\x01\x12.\n" +
@@ -1647,12 +1878,13 @@ const file_store_v1_review_proto_rawDesc = "" +
 	"\arequest\x18\x02 \x01(\v2\x17.store.v1.ChangeRequestR\arequest\x123\n" +
 	"\boutcomes\x18\x03 \x03(\v2\x17.store.v1.ConfigOutcomeR\boutcomes\x12\x1a\n" +
 	"\bwarnings\x18\x04 \x03(\tR\bwarnings\x12\x18\n" +
-	"\arelease\x18\x05 \x01(\x03R\arelease2\xd0\x04\n" +
+	"\arelease\x18\x05 \x01(\x03R\arelease2\x9c\x05\n" +
 	"\x06Review\x12D\n" +
 	"\aSetRule\x12\x1b.store.v1.ReviewRuleRequest\x1a\x1c.store.v1.ReviewRuleResponse\x12G\n" +
 	"\n" +
 	"DeleteRule\x12\x1b.store.v1.ReviewRuleRequest\x1a\x1c.store.v1.ReviewRuleResponse\x12P\n" +
-	"\tListRules\x12 .store.v1.ReviewListRulesRequest\x1a!.store.v1.ReviewListRulesResponse\x12G\n" +
+	"\tListRules\x12 .store.v1.ReviewListRulesRequest\x1a!.store.v1.ReviewListRulesResponse\x12J\n" +
+	"\aPreview\x12\x1e.store.v1.ReviewPreviewRequest\x1a\x1f.store.v1.ReviewPreviewResponse\x12G\n" +
 	"\x06Submit\x12\x1d.store.v1.ReviewSubmitRequest\x1a\x1e.store.v1.ReviewSubmitResponse\x12A\n" +
 	"\x04List\x12\x1b.store.v1.ReviewListRequest\x1a\x1c.store.v1.ReviewListResponse\x12>\n" +
 	"\x03Get\x12\x1a.store.v1.ReviewGetRequest\x1a\x1b.store.v1.ReviewGetResponse\x12L\n" +
@@ -1673,7 +1905,7 @@ func file_store_v1_review_proto_rawDescGZIP() []byte {
 }
 
 var file_store_v1_review_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_store_v1_review_proto_msgTypes = make([]protoimpl.MessageInfo, 17)
+var file_store_v1_review_proto_msgTypes = make([]protoimpl.MessageInfo, 20)
 var file_store_v1_review_proto_goTypes = []any{
 	(ChangeRequest_State)(0),          // 0: store.v1.ChangeRequest.State
 	(*ReviewRule)(nil),                // 1: store.v1.ReviewRule
@@ -1684,84 +1916,93 @@ var file_store_v1_review_proto_goTypes = []any{
 	(*ReviewChange)(nil),              // 6: store.v1.ReviewChange
 	(*ChangeRequest)(nil),             // 7: store.v1.ChangeRequest
 	(*ReviewTarget)(nil),              // 8: store.v1.ReviewTarget
-	(*ReviewSubmitRequest)(nil),       // 9: store.v1.ReviewSubmitRequest
-	(*ReviewSubmitResponse)(nil),      // 10: store.v1.ReviewSubmitResponse
-	(*ReviewListRequest)(nil),         // 11: store.v1.ReviewListRequest
-	(*ReviewListResponse)(nil),        // 12: store.v1.ReviewListResponse
-	(*ReviewGetRequest)(nil),          // 13: store.v1.ReviewGetRequest
-	(*ReviewGetResponse)(nil),         // 14: store.v1.ReviewGetResponse
-	(*ReviewDiff)(nil),                // 15: store.v1.ReviewDiff
-	(*ReviewDecisionRequest)(nil),     // 16: store.v1.ReviewDecisionRequest
-	(*ReviewDecisionResponse)(nil),    // 17: store.v1.ReviewDecisionResponse
-	(*OperationId)(nil),               // 18: store.v1.OperationId
-	(*ResponseHeader)(nil),            // 19: store.v1.ResponseHeader
-	(*ReadOptions)(nil),               // 20: store.v1.ReadOptions
-	(*ConfigPublishRequest)(nil),      // 21: store.v1.ConfigPublishRequest
-	(*ConfigRollbackRequest)(nil),     // 22: store.v1.ConfigRollbackRequest
-	(*ConfigDeleteRequest)(nil),       // 23: store.v1.ConfigDeleteRequest
-	(*ConfigStartGrayRequest)(nil),    // 24: store.v1.ConfigStartGrayRequest
-	(*ConfigEndGrayRequest)(nil),      // 25: store.v1.ConfigEndGrayRequest
-	(*ConfigSetSchemaRequest)(nil),    // 26: store.v1.ConfigSetSchemaRequest
-	(*ConfigDeleteSchemaRequest)(nil), // 27: store.v1.ConfigDeleteSchemaRequest
-	(*ConfigSetRetentionRequest)(nil), // 28: store.v1.ConfigSetRetentionRequest
-	(*ConfigPurgeRequest)(nil),        // 29: store.v1.ConfigPurgeRequest
-	(*ConfigApplyRequest)(nil),        // 30: store.v1.ConfigApplyRequest
-	(*ConfigOutcome)(nil),             // 31: store.v1.ConfigOutcome
+	(*ReviewPreviewRequest)(nil),      // 9: store.v1.ReviewPreviewRequest
+	(*ReviewPreviewResponse)(nil),     // 10: store.v1.ReviewPreviewResponse
+	(*ReviewHarm)(nil),                // 11: store.v1.ReviewHarm
+	(*ReviewSubmitRequest)(nil),       // 12: store.v1.ReviewSubmitRequest
+	(*ReviewSubmitResponse)(nil),      // 13: store.v1.ReviewSubmitResponse
+	(*ReviewListRequest)(nil),         // 14: store.v1.ReviewListRequest
+	(*ReviewListResponse)(nil),        // 15: store.v1.ReviewListResponse
+	(*ReviewGetRequest)(nil),          // 16: store.v1.ReviewGetRequest
+	(*ReviewGetResponse)(nil),         // 17: store.v1.ReviewGetResponse
+	(*ReviewDiff)(nil),                // 18: store.v1.ReviewDiff
+	(*ReviewDecisionRequest)(nil),     // 19: store.v1.ReviewDecisionRequest
+	(*ReviewDecisionResponse)(nil),    // 20: store.v1.ReviewDecisionResponse
+	(*OperationId)(nil),               // 21: store.v1.OperationId
+	(*ResponseHeader)(nil),            // 22: store.v1.ResponseHeader
+	(*ReadOptions)(nil),               // 23: store.v1.ReadOptions
+	(*ConfigPublishRequest)(nil),      // 24: store.v1.ConfigPublishRequest
+	(*ConfigRollbackRequest)(nil),     // 25: store.v1.ConfigRollbackRequest
+	(*ConfigDeleteRequest)(nil),       // 26: store.v1.ConfigDeleteRequest
+	(*ConfigStartGrayRequest)(nil),    // 27: store.v1.ConfigStartGrayRequest
+	(*ConfigEndGrayRequest)(nil),      // 28: store.v1.ConfigEndGrayRequest
+	(*ConfigSetSchemaRequest)(nil),    // 29: store.v1.ConfigSetSchemaRequest
+	(*ConfigDeleteSchemaRequest)(nil), // 30: store.v1.ConfigDeleteSchemaRequest
+	(*ConfigSetRetentionRequest)(nil), // 31: store.v1.ConfigSetRetentionRequest
+	(*ConfigPurgeRequest)(nil),        // 32: store.v1.ConfigPurgeRequest
+	(*ConfigApplyRequest)(nil),        // 33: store.v1.ConfigApplyRequest
+	(*ConfigOutcome)(nil),             // 34: store.v1.ConfigOutcome
 }
 var file_store_v1_review_proto_depIdxs = []int32{
-	18, // 0: store.v1.ReviewRuleRequest.operation:type_name -> store.v1.OperationId
-	19, // 1: store.v1.ReviewRuleResponse.header:type_name -> store.v1.ResponseHeader
-	20, // 2: store.v1.ReviewListRulesRequest.read:type_name -> store.v1.ReadOptions
-	19, // 3: store.v1.ReviewListRulesResponse.header:type_name -> store.v1.ResponseHeader
+	21, // 0: store.v1.ReviewRuleRequest.operation:type_name -> store.v1.OperationId
+	22, // 1: store.v1.ReviewRuleResponse.header:type_name -> store.v1.ResponseHeader
+	23, // 2: store.v1.ReviewListRulesRequest.read:type_name -> store.v1.ReadOptions
+	22, // 3: store.v1.ReviewListRulesResponse.header:type_name -> store.v1.ResponseHeader
 	1,  // 4: store.v1.ReviewListRulesResponse.rules:type_name -> store.v1.ReviewRule
-	21, // 5: store.v1.ReviewChange.publish:type_name -> store.v1.ConfigPublishRequest
-	22, // 6: store.v1.ReviewChange.rollback:type_name -> store.v1.ConfigRollbackRequest
-	23, // 7: store.v1.ReviewChange.delete:type_name -> store.v1.ConfigDeleteRequest
-	24, // 8: store.v1.ReviewChange.start_gray:type_name -> store.v1.ConfigStartGrayRequest
-	25, // 9: store.v1.ReviewChange.promote_gray:type_name -> store.v1.ConfigEndGrayRequest
-	26, // 10: store.v1.ReviewChange.set_schema:type_name -> store.v1.ConfigSetSchemaRequest
-	27, // 11: store.v1.ReviewChange.delete_schema:type_name -> store.v1.ConfigDeleteSchemaRequest
-	28, // 12: store.v1.ReviewChange.set_retention:type_name -> store.v1.ConfigSetRetentionRequest
-	29, // 13: store.v1.ReviewChange.purge:type_name -> store.v1.ConfigPurgeRequest
-	30, // 14: store.v1.ReviewChange.apply:type_name -> store.v1.ConfigApplyRequest
-	0,  // 15: store.v1.ChangeRequest.state:type_name -> store.v1.ChangeRequest.State
-	8,  // 16: store.v1.ChangeRequest.targets:type_name -> store.v1.ReviewTarget
-	18, // 17: store.v1.ReviewSubmitRequest.operation:type_name -> store.v1.OperationId
-	6,  // 18: store.v1.ReviewSubmitRequest.change:type_name -> store.v1.ReviewChange
-	19, // 19: store.v1.ReviewSubmitResponse.header:type_name -> store.v1.ResponseHeader
-	7,  // 20: store.v1.ReviewSubmitResponse.request:type_name -> store.v1.ChangeRequest
-	20, // 21: store.v1.ReviewListRequest.read:type_name -> store.v1.ReadOptions
-	19, // 22: store.v1.ReviewListResponse.header:type_name -> store.v1.ResponseHeader
-	7,  // 23: store.v1.ReviewListResponse.requests:type_name -> store.v1.ChangeRequest
-	20, // 24: store.v1.ReviewGetRequest.read:type_name -> store.v1.ReadOptions
-	19, // 25: store.v1.ReviewGetResponse.header:type_name -> store.v1.ResponseHeader
-	7,  // 26: store.v1.ReviewGetResponse.request:type_name -> store.v1.ChangeRequest
-	15, // 27: store.v1.ReviewGetResponse.diffs:type_name -> store.v1.ReviewDiff
-	18, // 28: store.v1.ReviewDecisionRequest.operation:type_name -> store.v1.OperationId
-	19, // 29: store.v1.ReviewDecisionResponse.header:type_name -> store.v1.ResponseHeader
-	7,  // 30: store.v1.ReviewDecisionResponse.request:type_name -> store.v1.ChangeRequest
-	31, // 31: store.v1.ReviewDecisionResponse.outcomes:type_name -> store.v1.ConfigOutcome
-	2,  // 32: store.v1.Review.SetRule:input_type -> store.v1.ReviewRuleRequest
-	2,  // 33: store.v1.Review.DeleteRule:input_type -> store.v1.ReviewRuleRequest
-	4,  // 34: store.v1.Review.ListRules:input_type -> store.v1.ReviewListRulesRequest
-	9,  // 35: store.v1.Review.Submit:input_type -> store.v1.ReviewSubmitRequest
-	11, // 36: store.v1.Review.List:input_type -> store.v1.ReviewListRequest
-	13, // 37: store.v1.Review.Get:input_type -> store.v1.ReviewGetRequest
-	16, // 38: store.v1.Review.Approve:input_type -> store.v1.ReviewDecisionRequest
-	16, // 39: store.v1.Review.Reject:input_type -> store.v1.ReviewDecisionRequest
-	3,  // 40: store.v1.Review.SetRule:output_type -> store.v1.ReviewRuleResponse
-	3,  // 41: store.v1.Review.DeleteRule:output_type -> store.v1.ReviewRuleResponse
-	5,  // 42: store.v1.Review.ListRules:output_type -> store.v1.ReviewListRulesResponse
-	10, // 43: store.v1.Review.Submit:output_type -> store.v1.ReviewSubmitResponse
-	12, // 44: store.v1.Review.List:output_type -> store.v1.ReviewListResponse
-	14, // 45: store.v1.Review.Get:output_type -> store.v1.ReviewGetResponse
-	17, // 46: store.v1.Review.Approve:output_type -> store.v1.ReviewDecisionResponse
-	17, // 47: store.v1.Review.Reject:output_type -> store.v1.ReviewDecisionResponse
-	40, // [40:48] is the sub-list for method output_type
-	32, // [32:40] is the sub-list for method input_type
-	32, // [32:32] is the sub-list for extension type_name
-	32, // [32:32] is the sub-list for extension extendee
-	0,  // [0:32] is the sub-list for field type_name
+	24, // 5: store.v1.ReviewChange.publish:type_name -> store.v1.ConfigPublishRequest
+	25, // 6: store.v1.ReviewChange.rollback:type_name -> store.v1.ConfigRollbackRequest
+	26, // 7: store.v1.ReviewChange.delete:type_name -> store.v1.ConfigDeleteRequest
+	27, // 8: store.v1.ReviewChange.start_gray:type_name -> store.v1.ConfigStartGrayRequest
+	28, // 9: store.v1.ReviewChange.promote_gray:type_name -> store.v1.ConfigEndGrayRequest
+	29, // 10: store.v1.ReviewChange.set_schema:type_name -> store.v1.ConfigSetSchemaRequest
+	30, // 11: store.v1.ReviewChange.delete_schema:type_name -> store.v1.ConfigDeleteSchemaRequest
+	31, // 12: store.v1.ReviewChange.set_retention:type_name -> store.v1.ConfigSetRetentionRequest
+	32, // 13: store.v1.ReviewChange.purge:type_name -> store.v1.ConfigPurgeRequest
+	33, // 14: store.v1.ReviewChange.apply:type_name -> store.v1.ConfigApplyRequest
+	28, // 15: store.v1.ReviewChange.abort_gray:type_name -> store.v1.ConfigEndGrayRequest
+	0,  // 16: store.v1.ChangeRequest.state:type_name -> store.v1.ChangeRequest.State
+	8,  // 17: store.v1.ChangeRequest.targets:type_name -> store.v1.ReviewTarget
+	6,  // 18: store.v1.ReviewPreviewRequest.change:type_name -> store.v1.ReviewChange
+	22, // 19: store.v1.ReviewPreviewResponse.header:type_name -> store.v1.ResponseHeader
+	11, // 20: store.v1.ReviewPreviewResponse.harms:type_name -> store.v1.ReviewHarm
+	21, // 21: store.v1.ReviewSubmitRequest.operation:type_name -> store.v1.OperationId
+	6,  // 22: store.v1.ReviewSubmitRequest.change:type_name -> store.v1.ReviewChange
+	22, // 23: store.v1.ReviewSubmitResponse.header:type_name -> store.v1.ResponseHeader
+	7,  // 24: store.v1.ReviewSubmitResponse.request:type_name -> store.v1.ChangeRequest
+	23, // 25: store.v1.ReviewListRequest.read:type_name -> store.v1.ReadOptions
+	22, // 26: store.v1.ReviewListResponse.header:type_name -> store.v1.ResponseHeader
+	7,  // 27: store.v1.ReviewListResponse.requests:type_name -> store.v1.ChangeRequest
+	23, // 28: store.v1.ReviewGetRequest.read:type_name -> store.v1.ReadOptions
+	22, // 29: store.v1.ReviewGetResponse.header:type_name -> store.v1.ResponseHeader
+	7,  // 30: store.v1.ReviewGetResponse.request:type_name -> store.v1.ChangeRequest
+	18, // 31: store.v1.ReviewGetResponse.diffs:type_name -> store.v1.ReviewDiff
+	21, // 32: store.v1.ReviewDecisionRequest.operation:type_name -> store.v1.OperationId
+	22, // 33: store.v1.ReviewDecisionResponse.header:type_name -> store.v1.ResponseHeader
+	7,  // 34: store.v1.ReviewDecisionResponse.request:type_name -> store.v1.ChangeRequest
+	34, // 35: store.v1.ReviewDecisionResponse.outcomes:type_name -> store.v1.ConfigOutcome
+	2,  // 36: store.v1.Review.SetRule:input_type -> store.v1.ReviewRuleRequest
+	2,  // 37: store.v1.Review.DeleteRule:input_type -> store.v1.ReviewRuleRequest
+	4,  // 38: store.v1.Review.ListRules:input_type -> store.v1.ReviewListRulesRequest
+	9,  // 39: store.v1.Review.Preview:input_type -> store.v1.ReviewPreviewRequest
+	12, // 40: store.v1.Review.Submit:input_type -> store.v1.ReviewSubmitRequest
+	14, // 41: store.v1.Review.List:input_type -> store.v1.ReviewListRequest
+	16, // 42: store.v1.Review.Get:input_type -> store.v1.ReviewGetRequest
+	19, // 43: store.v1.Review.Approve:input_type -> store.v1.ReviewDecisionRequest
+	19, // 44: store.v1.Review.Reject:input_type -> store.v1.ReviewDecisionRequest
+	3,  // 45: store.v1.Review.SetRule:output_type -> store.v1.ReviewRuleResponse
+	3,  // 46: store.v1.Review.DeleteRule:output_type -> store.v1.ReviewRuleResponse
+	5,  // 47: store.v1.Review.ListRules:output_type -> store.v1.ReviewListRulesResponse
+	10, // 48: store.v1.Review.Preview:output_type -> store.v1.ReviewPreviewResponse
+	13, // 49: store.v1.Review.Submit:output_type -> store.v1.ReviewSubmitResponse
+	15, // 50: store.v1.Review.List:output_type -> store.v1.ReviewListResponse
+	17, // 51: store.v1.Review.Get:output_type -> store.v1.ReviewGetResponse
+	20, // 52: store.v1.Review.Approve:output_type -> store.v1.ReviewDecisionResponse
+	20, // 53: store.v1.Review.Reject:output_type -> store.v1.ReviewDecisionResponse
+	45, // [45:54] is the sub-list for method output_type
+	36, // [36:45] is the sub-list for method input_type
+	36, // [36:36] is the sub-list for extension type_name
+	36, // [36:36] is the sub-list for extension extendee
+	0,  // [0:36] is the sub-list for field type_name
 }
 
 func init() { file_store_v1_review_proto_init() }
@@ -1783,17 +2024,18 @@ func file_store_v1_review_proto_init() {
 		(*ReviewChange_SetRetention)(nil),
 		(*ReviewChange_Purge)(nil),
 		(*ReviewChange_Apply)(nil),
+		(*ReviewChange_AbortGray)(nil),
 	}
-	file_store_v1_review_proto_msgTypes[8].OneofWrappers = []any{}
-	file_store_v1_review_proto_msgTypes[9].OneofWrappers = []any{}
-	file_store_v1_review_proto_msgTypes[15].OneofWrappers = []any{}
+	file_store_v1_review_proto_msgTypes[11].OneofWrappers = []any{}
+	file_store_v1_review_proto_msgTypes[12].OneofWrappers = []any{}
+	file_store_v1_review_proto_msgTypes[18].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_store_v1_review_proto_rawDesc), len(file_store_v1_review_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   17,
+			NumMessages:   20,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -28,6 +28,7 @@ const (
 	Review_SetRule_FullMethodName    = "/store.v1.Review/SetRule"
 	Review_DeleteRule_FullMethodName = "/store.v1.Review/DeleteRule"
 	Review_ListRules_FullMethodName  = "/store.v1.Review/ListRules"
+	Review_Preview_FullMethodName    = "/store.v1.Review/Preview"
 	Review_Submit_FullMethodName     = "/store.v1.Review/Submit"
 	Review_List_FullMethodName       = "/store.v1.Review/List"
 	Review_Get_FullMethodName        = "/store.v1.Review/Get"
@@ -47,6 +48,9 @@ type ReviewClient interface {
 	DeleteRule(ctx context.Context, in *ReviewRuleRequest, opts ...grpc.CallOption) (*ReviewRuleResponse, error)
 	// Lists the rules that cover entries on which the caller has a permission.
 	ListRules(ctx context.Context, in *ReviewListRulesRequest, opts ...grpc.CallOption) (*ReviewListRulesResponse, error)
+	// The dry run of any write: says whether it needs approval, and which harms it does. It changes nothing. It needs the
+	// permissions of the write and has its errors, except those for a missing approval and for harms.
+	Preview(ctx context.Context, in *ReviewPreviewRequest, opts ...grpc.CallOption) (*ReviewPreviewResponse, error)
 	// Validates a write and stores it as a change request, with the current versions as its base. It needs the permissions
 	// of the write and an authenticated caller, and has the errors of the write.
 	Submit(ctx context.Context, in *ReviewSubmitRequest, opts ...grpc.CallOption) (*ReviewSubmitResponse, error)
@@ -95,6 +99,16 @@ func (c *reviewClient) ListRules(ctx context.Context, in *ReviewListRulesRequest
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
 	out := new(ReviewListRulesResponse)
 	err := c.cc.Invoke(ctx, Review_ListRules_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *reviewClient) Preview(ctx context.Context, in *ReviewPreviewRequest, opts ...grpc.CallOption) (*ReviewPreviewResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ReviewPreviewResponse)
+	err := c.cc.Invoke(ctx, Review_Preview_FullMethodName, in, out, cOpts...)
 	if err != nil {
 		return nil, err
 	}
@@ -163,6 +177,9 @@ type ReviewServer interface {
 	DeleteRule(context.Context, *ReviewRuleRequest) (*ReviewRuleResponse, error)
 	// Lists the rules that cover entries on which the caller has a permission.
 	ListRules(context.Context, *ReviewListRulesRequest) (*ReviewListRulesResponse, error)
+	// The dry run of any write: says whether it needs approval, and which harms it does. It changes nothing. It needs the
+	// permissions of the write and has its errors, except those for a missing approval and for harms.
+	Preview(context.Context, *ReviewPreviewRequest) (*ReviewPreviewResponse, error)
 	// Validates a write and stores it as a change request, with the current versions as its base. It needs the permissions
 	// of the write and an authenticated caller, and has the errors of the write.
 	Submit(context.Context, *ReviewSubmitRequest) (*ReviewSubmitResponse, error)
@@ -195,6 +212,9 @@ func (UnimplementedReviewServer) DeleteRule(context.Context, *ReviewRuleRequest)
 }
 func (UnimplementedReviewServer) ListRules(context.Context, *ReviewListRulesRequest) (*ReviewListRulesResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListRules not implemented")
+}
+func (UnimplementedReviewServer) Preview(context.Context, *ReviewPreviewRequest) (*ReviewPreviewResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method Preview not implemented")
 }
 func (UnimplementedReviewServer) Submit(context.Context, *ReviewSubmitRequest) (*ReviewSubmitResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Submit not implemented")
@@ -282,6 +302,24 @@ func _Review_ListRules_Handler(srv interface{}, ctx context.Context, dec func(in
 	}
 	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
 		return srv.(ReviewServer).ListRules(ctx, req.(*ReviewListRulesRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Review_Preview_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ReviewPreviewRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(ReviewServer).Preview(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Review_Preview_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(ReviewServer).Preview(ctx, req.(*ReviewPreviewRequest))
 	}
 	return interceptor(ctx, in, info, handler)
 }
@@ -394,6 +432,10 @@ var Review_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListRules",
 			Handler:    _Review_ListRules_Handler,
+		},
+		{
+			MethodName: "Preview",
+			Handler:    _Review_Preview_Handler,
 		},
 		{
 			MethodName: "Submit",

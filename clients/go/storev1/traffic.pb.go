@@ -185,6 +185,72 @@ func (TrafficSupport) EnumDescriptor() ([]byte, []int) {
 	return file_store_v1_traffic_proto_rawDescGZIP(), []int{2}
 }
 
+// An operator's change.
+type ChangeServiceRequest_Action int32
+
+const (
+	// Not set.
+	ChangeServiceRequest_ACTION_UNSPECIFIED ChangeServiceRequest_Action = 0
+	// These four are as in Discovery.UpdateInstance.
+	ChangeServiceRequest_ACTION_DRAIN        ChangeServiceRequest_Action = 1
+	ChangeServiceRequest_ACTION_UNDRAIN      ChangeServiceRequest_Action = 2
+	ChangeServiceRequest_ACTION_SET_WEIGHT   ChangeServiceRequest_Action = 3
+	ChangeServiceRequest_ACTION_RESET_WEIGHT ChangeServiceRequest_Action = 4
+	// As Discovery.Deregister, but it fails with NOT_FOUND/INSTANCE_NOT_FOUND if the instance does not exist.
+	ChangeServiceRequest_ACTION_DEREGISTER ChangeServiceRequest_Action = 5
+	// As Discovery.ForgetService.
+	ChangeServiceRequest_ACTION_DELETE ChangeServiceRequest_Action = 6
+)
+
+// Enum value maps for ChangeServiceRequest_Action.
+var (
+	ChangeServiceRequest_Action_name = map[int32]string{
+		0: "ACTION_UNSPECIFIED",
+		1: "ACTION_DRAIN",
+		2: "ACTION_UNDRAIN",
+		3: "ACTION_SET_WEIGHT",
+		4: "ACTION_RESET_WEIGHT",
+		5: "ACTION_DEREGISTER",
+		6: "ACTION_DELETE",
+	}
+	ChangeServiceRequest_Action_value = map[string]int32{
+		"ACTION_UNSPECIFIED":  0,
+		"ACTION_DRAIN":        1,
+		"ACTION_UNDRAIN":      2,
+		"ACTION_SET_WEIGHT":   3,
+		"ACTION_RESET_WEIGHT": 4,
+		"ACTION_DEREGISTER":   5,
+		"ACTION_DELETE":       6,
+	}
+)
+
+func (x ChangeServiceRequest_Action) Enum() *ChangeServiceRequest_Action {
+	p := new(ChangeServiceRequest_Action)
+	*p = x
+	return p
+}
+
+func (x ChangeServiceRequest_Action) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (ChangeServiceRequest_Action) Descriptor() protoreflect.EnumDescriptor {
+	return file_store_v1_traffic_proto_enumTypes[3].Descriptor()
+}
+
+func (ChangeServiceRequest_Action) Type() protoreflect.EnumType {
+	return &file_store_v1_traffic_proto_enumTypes[3]
+}
+
+func (x ChangeServiceRequest_Action) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use ChangeServiceRequest_Action.Descriptor instead.
+func (ChangeServiceRequest_Action) EnumDescriptor() ([]byte, []int) {
+	return file_store_v1_traffic_proto_rawDescGZIP(), []int{44, 0}
+}
+
 // The traffic policy of a service. Every part is optional.
 type TrafficPolicy struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
@@ -2877,6 +2943,1052 @@ func (x *TrafficSubscriber) GetUserAgent() string {
 	return ""
 }
 
+type DescribeServiceRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Namespace; empty means "default".
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Service   string `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	// Read consistency. If absent, SERIALIZABLE, as in Discovery.Resolve: the member also responds without a leader.
+	Read          *ReadOptions `protobuf:"bytes,3,opt,name=read,proto3" json:"read,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DescribeServiceRequest) Reset() {
+	*x = DescribeServiceRequest{}
+	mi := &file_store_v1_traffic_proto_msgTypes[35]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DescribeServiceRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DescribeServiceRequest) ProtoMessage() {}
+
+func (x *DescribeServiceRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_traffic_proto_msgTypes[35]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DescribeServiceRequest.ProtoReflect.Descriptor instead.
+func (*DescribeServiceRequest) Descriptor() ([]byte, []int) {
+	return file_store_v1_traffic_proto_rawDescGZIP(), []int{35}
+}
+
+func (x *DescribeServiceRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *DescribeServiceRequest) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *DescribeServiceRequest) GetRead() *ReadOptions {
+	if x != nil {
+		return x.Read
+	}
+	return nil
+}
+
+type DescribeServiceResponse struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
+	// The name of this region; empty if it has none.
+	Region string `protobuf:"bytes,2,opt,name=region,proto3" json:"region,omitempty"`
+	// The counts and the policy of the service in this region; absent if it does not exist here.
+	Summary *ServiceSummary `protobuf:"bytes,3,opt,name=summary,proto3" json:"summary,omitempty"`
+	Calls   *ServiceCalls   `protobuf:"bytes,4,opt,name=calls,proto3" json:"calls,omitempty"`
+	// The local instances, and then those of the failover targets that callers get now.
+	Instances []*DescribedInstance `protobuf:"bytes,5,rep,name=instances,proto3" json:"instances,omitempty"`
+	// The failover targets in order of preference, and then the other regions from which the service is copied.
+	Alternatives []*ServiceAlternative `protobuf:"bytes,6,rep,name=alternatives,proto3" json:"alternatives,omitempty"`
+	// The clients and proxies that subscribe to the service; at most 1,000 groups. Callers that poll, as through DNS, are not
+	// known. The list names other principals, so it needs write or manage permission on the service, or write permission on
+	// its traffic policy.
+	Callers []*ServiceCaller `protobuf:"bytes,7,rep,name=callers,proto3" json:"callers,omitempty"`
+	// The number of subscribers, including those that are not listed.
+	CallerCount int32 `protobuf:"varint,8,opt,name=caller_count,json=callerCount,proto3" json:"caller_count,omitempty"`
+	// The versions that the instances run, sorted by entry. An instance is known here by its subscriber id, SERVICE/NODE/ID.
+	Configuration []*ConfigInUse `protobuf:"bytes,9,rep,name=configuration,proto3" json:"configuration,omitempty"`
+	// The targets of the service's traffic policy, including those with a weight of 0.
+	Targets []*TargetSize `protobuf:"bytes,10,rep,name=targets,proto3" json:"targets,omitempty"`
+	// What the response lacks and why, such as the callers of a member that did not respond. For people.
+	Omissions     []string `protobuf:"bytes,11,rep,name=omissions,proto3" json:"omissions,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DescribeServiceResponse) Reset() {
+	*x = DescribeServiceResponse{}
+	mi := &file_store_v1_traffic_proto_msgTypes[36]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DescribeServiceResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DescribeServiceResponse) ProtoMessage() {}
+
+func (x *DescribeServiceResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_traffic_proto_msgTypes[36]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DescribeServiceResponse.ProtoReflect.Descriptor instead.
+func (*DescribeServiceResponse) Descriptor() ([]byte, []int) {
+	return file_store_v1_traffic_proto_rawDescGZIP(), []int{36}
+}
+
+func (x *DescribeServiceResponse) GetHeader() *ResponseHeader {
+	if x != nil {
+		return x.Header
+	}
+	return nil
+}
+
+func (x *DescribeServiceResponse) GetRegion() string {
+	if x != nil {
+		return x.Region
+	}
+	return ""
+}
+
+func (x *DescribeServiceResponse) GetSummary() *ServiceSummary {
+	if x != nil {
+		return x.Summary
+	}
+	return nil
+}
+
+func (x *DescribeServiceResponse) GetCalls() *ServiceCalls {
+	if x != nil {
+		return x.Calls
+	}
+	return nil
+}
+
+func (x *DescribeServiceResponse) GetInstances() []*DescribedInstance {
+	if x != nil {
+		return x.Instances
+	}
+	return nil
+}
+
+func (x *DescribeServiceResponse) GetAlternatives() []*ServiceAlternative {
+	if x != nil {
+		return x.Alternatives
+	}
+	return nil
+}
+
+func (x *DescribeServiceResponse) GetCallers() []*ServiceCaller {
+	if x != nil {
+		return x.Callers
+	}
+	return nil
+}
+
+func (x *DescribeServiceResponse) GetCallerCount() int32 {
+	if x != nil {
+		return x.CallerCount
+	}
+	return 0
+}
+
+func (x *DescribeServiceResponse) GetConfiguration() []*ConfigInUse {
+	if x != nil {
+		return x.Configuration
+	}
+	return nil
+}
+
+func (x *DescribeServiceResponse) GetTargets() []*TargetSize {
+	if x != nil {
+		return x.Targets
+	}
+	return nil
+}
+
+func (x *DescribeServiceResponse) GetOmissions() []string {
+	if x != nil {
+		return x.Omissions
+	}
+	return nil
+}
+
+// Where the calls to a service go.
+type ServiceCalls struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The algorithm of callers that choose none themselves.
+	Balancing Balancing `protobuf:"varint,1,opt,name=balancing,proto3,enum=store.v1.Balancing" json:"balancing,omitempty"`
+	// Set while the service fails over.
+	Failover *ServiceFailover `protobuf:"bytes,2,opt,name=failover,proto3" json:"failover,omitempty"`
+	// The targets that get calls, those of the default route first.
+	Destinations []*CallDestination `protobuf:"bytes,3,rep,name=destinations,proto3" json:"destinations,omitempty"`
+	// The number of the service's instances, including those of failover targets, that any route sends calls to.
+	CalledInstances int32 `protobuf:"varint,4,opt,name=called_instances,json=calledInstances,proto3" json:"called_instances,omitempty"`
+	// The percentage of the default route's calls that have no instance.
+	FailingPercent float64 `protobuf:"fixed64,5,opt,name=failing_percent,json=failingPercent,proto3" json:"failing_percent,omitempty"`
+	// Why calls fail or may fail. For people.
+	Problems []string `protobuf:"bytes,6,rep,name=problems,proto3" json:"problems,omitempty"`
+	// What else decides where calls go. For people.
+	Notes         []string `protobuf:"bytes,7,rep,name=notes,proto3" json:"notes,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ServiceCalls) Reset() {
+	*x = ServiceCalls{}
+	mi := &file_store_v1_traffic_proto_msgTypes[37]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ServiceCalls) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ServiceCalls) ProtoMessage() {}
+
+func (x *ServiceCalls) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_traffic_proto_msgTypes[37]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ServiceCalls.ProtoReflect.Descriptor instead.
+func (*ServiceCalls) Descriptor() ([]byte, []int) {
+	return file_store_v1_traffic_proto_rawDescGZIP(), []int{37}
+}
+
+func (x *ServiceCalls) GetBalancing() Balancing {
+	if x != nil {
+		return x.Balancing
+	}
+	return Balancing_BALANCING_UNSPECIFIED
+}
+
+func (x *ServiceCalls) GetFailover() *ServiceFailover {
+	if x != nil {
+		return x.Failover
+	}
+	return nil
+}
+
+func (x *ServiceCalls) GetDestinations() []*CallDestination {
+	if x != nil {
+		return x.Destinations
+	}
+	return nil
+}
+
+func (x *ServiceCalls) GetCalledInstances() int32 {
+	if x != nil {
+		return x.CalledInstances
+	}
+	return 0
+}
+
+func (x *ServiceCalls) GetFailingPercent() float64 {
+	if x != nil {
+		return x.FailingPercent
+	}
+	return 0
+}
+
+func (x *ServiceCalls) GetProblems() []string {
+	if x != nil {
+		return x.Problems
+	}
+	return nil
+}
+
+func (x *ServiceCalls) GetNotes() []string {
+	if x != nil {
+		return x.Notes
+	}
+	return nil
+}
+
+// A target of a route.
+type CallDestination struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// The name of the route; empty for the calls that match no route.
+	Route string `protobuf:"bytes,1,opt,name=route,proto3" json:"route,omitempty"`
+	// Whether it is the default route, which a call without attributes ("GET /") takes.
+	DefaultRoute bool   `protobuf:"varint,2,opt,name=default_route,json=defaultRoute,proto3" json:"default_route,omitempty"`
+	Service      string `protobuf:"bytes,3,opt,name=service,proto3" json:"service,omitempty"`
+	Subset       string `protobuf:"bytes,4,opt,name=subset,proto3" json:"subset,omitempty"`
+	Port         string `protobuf:"bytes,5,opt,name=port,proto3" json:"port,omitempty"`
+	// Its percentage of the route's calls.
+	Percent float64 `protobuf:"fixed64,6,opt,name=percent,proto3" json:"percent,omitempty"`
+	// The number of instances that get these calls; absent if the caller may not read that service.
+	Instances     *int32 `protobuf:"varint,7,opt,name=instances,proto3,oneof" json:"instances,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CallDestination) Reset() {
+	*x = CallDestination{}
+	mi := &file_store_v1_traffic_proto_msgTypes[38]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CallDestination) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CallDestination) ProtoMessage() {}
+
+func (x *CallDestination) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_traffic_proto_msgTypes[38]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CallDestination.ProtoReflect.Descriptor instead.
+func (*CallDestination) Descriptor() ([]byte, []int) {
+	return file_store_v1_traffic_proto_rawDescGZIP(), []int{38}
+}
+
+func (x *CallDestination) GetRoute() string {
+	if x != nil {
+		return x.Route
+	}
+	return ""
+}
+
+func (x *CallDestination) GetDefaultRoute() bool {
+	if x != nil {
+		return x.DefaultRoute
+	}
+	return false
+}
+
+func (x *CallDestination) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *CallDestination) GetSubset() string {
+	if x != nil {
+		return x.Subset
+	}
+	return ""
+}
+
+func (x *CallDestination) GetPort() string {
+	if x != nil {
+		return x.Port
+	}
+	return ""
+}
+
+func (x *CallDestination) GetPercent() float64 {
+	if x != nil {
+		return x.Percent
+	}
+	return 0
+}
+
+func (x *CallDestination) GetInstances() int32 {
+	if x != nil && x.Instances != nil {
+		return *x.Instances
+	}
+	return 0
+}
+
+// An instance, and its part in the calls to its service.
+type DescribedInstance struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Node  string                 `protobuf:"bytes,1,opt,name=node,proto3" json:"node,omitempty"`
+	Id    string                 `protobuf:"bytes,2,opt,name=id,proto3" json:"id,omitempty"`
+	// With the first port.
+	Address string `protobuf:"bytes,3,opt,name=address,proto3" json:"address,omitempty"`
+	Version string `protobuf:"bytes,4,opt,name=version,proto3" json:"version,omitempty"`
+	Zone    string `protobuf:"bytes,5,opt,name=zone,proto3" json:"zone,omitempty"`
+	// Never 0.
+	Weight int32        `protobuf:"varint,6,opt,name=weight,proto3" json:"weight,omitempty"`
+	Status HealthStatus `protobuf:"varint,7,opt,name=status,proto3,enum=store.v1.HealthStatus" json:"status,omitempty"`
+	// When the instance entered this status, by the leader's clock, in ms since 1970.
+	SinceMs int64 `protobuf:"varint,8,opt,name=since_ms,json=sinceMs,proto3" json:"since_ms,omitempty"`
+	// The checks of the instance and of its node that are not passing.
+	FailingChecks []*CheckState `protobuf:"bytes,9,rep,name=failing_checks,json=failingChecks,proto3" json:"failing_checks,omitempty"`
+	// The failover target that it belongs to; empty for a local instance.
+	Source string `protobuf:"bytes,10,opt,name=source,proto3" json:"source,omitempty"`
+	// Whether any route sends calls to it.
+	Called bool `protobuf:"varint,11,opt,name=called,proto3" json:"called,omitempty"`
+	// Its percentage of the default route's calls, from callers without a zone.
+	Percent float64 `protobuf:"fixed64,12,opt,name=percent,proto3" json:"percent,omitempty"`
+	// Why it gets none of those calls, or gets them although it is critical; otherwise empty. For people.
+	Reason        string `protobuf:"bytes,13,opt,name=reason,proto3" json:"reason,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *DescribedInstance) Reset() {
+	*x = DescribedInstance{}
+	mi := &file_store_v1_traffic_proto_msgTypes[39]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *DescribedInstance) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*DescribedInstance) ProtoMessage() {}
+
+func (x *DescribedInstance) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_traffic_proto_msgTypes[39]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use DescribedInstance.ProtoReflect.Descriptor instead.
+func (*DescribedInstance) Descriptor() ([]byte, []int) {
+	return file_store_v1_traffic_proto_rawDescGZIP(), []int{39}
+}
+
+func (x *DescribedInstance) GetNode() string {
+	if x != nil {
+		return x.Node
+	}
+	return ""
+}
+
+func (x *DescribedInstance) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *DescribedInstance) GetAddress() string {
+	if x != nil {
+		return x.Address
+	}
+	return ""
+}
+
+func (x *DescribedInstance) GetVersion() string {
+	if x != nil {
+		return x.Version
+	}
+	return ""
+}
+
+func (x *DescribedInstance) GetZone() string {
+	if x != nil {
+		return x.Zone
+	}
+	return ""
+}
+
+func (x *DescribedInstance) GetWeight() int32 {
+	if x != nil {
+		return x.Weight
+	}
+	return 0
+}
+
+func (x *DescribedInstance) GetStatus() HealthStatus {
+	if x != nil {
+		return x.Status
+	}
+	return HealthStatus_HEALTH_STATUS_UNSPECIFIED
+}
+
+func (x *DescribedInstance) GetSinceMs() int64 {
+	if x != nil {
+		return x.SinceMs
+	}
+	return 0
+}
+
+func (x *DescribedInstance) GetFailingChecks() []*CheckState {
+	if x != nil {
+		return x.FailingChecks
+	}
+	return nil
+}
+
+func (x *DescribedInstance) GetSource() string {
+	if x != nil {
+		return x.Source
+	}
+	return ""
+}
+
+func (x *DescribedInstance) GetCalled() bool {
+	if x != nil {
+		return x.Called
+	}
+	return false
+}
+
+func (x *DescribedInstance) GetPercent() float64 {
+	if x != nil {
+		return x.Percent
+	}
+	return 0
+}
+
+func (x *DescribedInstance) GetReason() string {
+	if x != nil {
+		return x.Reason
+	}
+	return ""
+}
+
+// Another place that has instances for a service: a copy from another region, or a standby service.
+type ServiceAlternative struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// As in ServicePolicy.failover.
+	Name string `protobuf:"bytes,1,opt,name=name,proto3" json:"name,omitempty"`
+	// Whether the service's policy has it as a failover target.
+	FailoverTarget bool `protobuf:"varint,2,opt,name=failover_target,json=failoverTarget,proto3" json:"failover_target,omitempty"`
+	// Whether callers get its instances now.
+	InUse bool `protobuf:"varint,3,opt,name=in_use,json=inUse,proto3" json:"in_use,omitempty"`
+	// The number of its instances that are healthy and not draining.
+	Healthy int32 `protobuf:"varint,4,opt,name=healthy,proto3" json:"healthy,omitempty"`
+	// Why it cannot be used, or only as a last resort; empty if it can. For people.
+	Problem       string `protobuf:"bytes,5,opt,name=problem,proto3" json:"problem,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ServiceAlternative) Reset() {
+	*x = ServiceAlternative{}
+	mi := &file_store_v1_traffic_proto_msgTypes[40]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ServiceAlternative) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ServiceAlternative) ProtoMessage() {}
+
+func (x *ServiceAlternative) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_traffic_proto_msgTypes[40]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ServiceAlternative.ProtoReflect.Descriptor instead.
+func (*ServiceAlternative) Descriptor() ([]byte, []int) {
+	return file_store_v1_traffic_proto_rawDescGZIP(), []int{40}
+}
+
+func (x *ServiceAlternative) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
+}
+
+func (x *ServiceAlternative) GetFailoverTarget() bool {
+	if x != nil {
+		return x.FailoverTarget
+	}
+	return false
+}
+
+func (x *ServiceAlternative) GetInUse() bool {
+	if x != nil {
+		return x.InUse
+	}
+	return false
+}
+
+func (x *ServiceAlternative) GetHealthy() int32 {
+	if x != nil {
+		return x.Healthy
+	}
+	return 0
+}
+
+func (x *ServiceAlternative) GetProblem() string {
+	if x != nil {
+		return x.Problem
+	}
+	return ""
+}
+
+// The subscribers to a service that have the same identity.
+type ServiceCaller struct {
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Identity *TrafficSubscriber     `protobuf:"bytes,1,opt,name=identity,proto3" json:"identity,omitempty"`
+	// For an xDS client: its node id, and the gateway that it runs or the service that it serves.
+	XdsClient     string `protobuf:"bytes,2,opt,name=xds_client,json=xdsClient,proto3" json:"xds_client,omitempty"`
+	Count         int32  `protobuf:"varint,3,opt,name=count,proto3" json:"count,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ServiceCaller) Reset() {
+	*x = ServiceCaller{}
+	mi := &file_store_v1_traffic_proto_msgTypes[41]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ServiceCaller) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ServiceCaller) ProtoMessage() {}
+
+func (x *ServiceCaller) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_traffic_proto_msgTypes[41]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ServiceCaller.ProtoReflect.Descriptor instead.
+func (*ServiceCaller) Descriptor() ([]byte, []int) {
+	return file_store_v1_traffic_proto_rawDescGZIP(), []int{41}
+}
+
+func (x *ServiceCaller) GetIdentity() *TrafficSubscriber {
+	if x != nil {
+		return x.Identity
+	}
+	return nil
+}
+
+func (x *ServiceCaller) GetXdsClient() string {
+	if x != nil {
+		return x.XdsClient
+	}
+	return ""
+}
+
+func (x *ServiceCaller) GetCount() int32 {
+	if x != nil {
+		return x.Count
+	}
+	return 0
+}
+
+// The instances of a service that have the same rollout status for a configuration entry.
+type ConfigInUse struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	Key   *ConfigKey             `protobuf:"bytes,1,opt,name=key,proto3" json:"key,omitempty"`
+	// These three are as in ConfigReceipt.
+	RunningVersion int64  `protobuf:"varint,2,opt,name=running_version,json=runningVersion,proto3" json:"running_version,omitempty"`
+	MeantVersion   int64  `protobuf:"varint,3,opt,name=meant_version,json=meantVersion,proto3" json:"meant_version,omitempty"`
+	Failure        string `protobuf:"bytes,4,opt,name=failure,proto3" json:"failure,omitempty"`
+	// If the instances run their target version and it is a copy: the region and the number of its original.
+	Origin *ConfigOrigin `protobuf:"bytes,5,opt,name=origin,proto3" json:"origin,omitempty"`
+	// Each as NODE/ID, sorted.
+	Instances     []string `protobuf:"bytes,6,rep,name=instances,proto3" json:"instances,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ConfigInUse) Reset() {
+	*x = ConfigInUse{}
+	mi := &file_store_v1_traffic_proto_msgTypes[42]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ConfigInUse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ConfigInUse) ProtoMessage() {}
+
+func (x *ConfigInUse) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_traffic_proto_msgTypes[42]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ConfigInUse.ProtoReflect.Descriptor instead.
+func (*ConfigInUse) Descriptor() ([]byte, []int) {
+	return file_store_v1_traffic_proto_rawDescGZIP(), []int{42}
+}
+
+func (x *ConfigInUse) GetKey() *ConfigKey {
+	if x != nil {
+		return x.Key
+	}
+	return nil
+}
+
+func (x *ConfigInUse) GetRunningVersion() int64 {
+	if x != nil {
+		return x.RunningVersion
+	}
+	return 0
+}
+
+func (x *ConfigInUse) GetMeantVersion() int64 {
+	if x != nil {
+		return x.MeantVersion
+	}
+	return 0
+}
+
+func (x *ConfigInUse) GetFailure() string {
+	if x != nil {
+		return x.Failure
+	}
+	return ""
+}
+
+func (x *ConfigInUse) GetOrigin() *ConfigOrigin {
+	if x != nil {
+		return x.Origin
+	}
+	return nil
+}
+
+func (x *ConfigInUse) GetInstances() []string {
+	if x != nil {
+		return x.Instances
+	}
+	return nil
+}
+
+// The number of instances that the calls to a target can reach, through the routes of the target's own policy.
+type TargetSize struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Only for a gateway, as its route has it.
+	Namespace string `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	// These three are as the route has them.
+	Service string `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	Subset  string `protobuf:"bytes,3,opt,name=subset,proto3" json:"subset,omitempty"`
+	Port    string `protobuf:"bytes,4,opt,name=port,proto3" json:"port,omitempty"`
+	// Absent if the caller may not read a service that the target leads to.
+	Instances     *int32 `protobuf:"varint,5,opt,name=instances,proto3,oneof" json:"instances,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *TargetSize) Reset() {
+	*x = TargetSize{}
+	mi := &file_store_v1_traffic_proto_msgTypes[43]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *TargetSize) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*TargetSize) ProtoMessage() {}
+
+func (x *TargetSize) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_traffic_proto_msgTypes[43]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use TargetSize.ProtoReflect.Descriptor instead.
+func (*TargetSize) Descriptor() ([]byte, []int) {
+	return file_store_v1_traffic_proto_rawDescGZIP(), []int{43}
+}
+
+func (x *TargetSize) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *TargetSize) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *TargetSize) GetSubset() string {
+	if x != nil {
+		return x.Subset
+	}
+	return ""
+}
+
+func (x *TargetSize) GetPort() string {
+	if x != nil {
+		return x.Port
+	}
+	return ""
+}
+
+func (x *TargetSize) GetInstances() int32 {
+	if x != nil && x.Instances != nil {
+		return *x.Instances
+	}
+	return 0
+}
+
+type ChangeServiceRequest struct {
+	state protoimpl.MessageState `protogen:"open.v1"`
+	// Namespace; empty means "default".
+	Namespace string                      `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
+	Service   string                      `protobuf:"bytes,2,opt,name=service,proto3" json:"service,omitempty"`
+	Action    ChangeServiceRequest_Action `protobuf:"varint,3,opt,name=action,proto3,enum=store.v1.ChangeServiceRequest_Action" json:"action,omitempty"`
+	// The instance; not used with ACTION_DELETE.
+	Node string `protobuf:"bytes,4,opt,name=node,proto3" json:"node,omitempty"`
+	Id   string `protobuf:"bytes,5,opt,name=id,proto3" json:"id,omitempty"`
+	// Only used with ACTION_SET_WEIGHT.
+	Weight int32 `protobuf:"varint,6,opt,name=weight,proto3" json:"weight,omitempty"`
+	// Only returns the effect. Either this or `if_effect` is required.
+	DryRun bool `protobuf:"varint,7,opt,name=dry_run,json=dryRun,proto3" json:"dry_run,omitempty"`
+	// The `effect` that a dry run has returned.
+	IfEffect      string `protobuf:"bytes,8,opt,name=if_effect,json=ifEffect,proto3" json:"if_effect,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChangeServiceRequest) Reset() {
+	*x = ChangeServiceRequest{}
+	mi := &file_store_v1_traffic_proto_msgTypes[44]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChangeServiceRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChangeServiceRequest) ProtoMessage() {}
+
+func (x *ChangeServiceRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_traffic_proto_msgTypes[44]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChangeServiceRequest.ProtoReflect.Descriptor instead.
+func (*ChangeServiceRequest) Descriptor() ([]byte, []int) {
+	return file_store_v1_traffic_proto_rawDescGZIP(), []int{44}
+}
+
+func (x *ChangeServiceRequest) GetNamespace() string {
+	if x != nil {
+		return x.Namespace
+	}
+	return ""
+}
+
+func (x *ChangeServiceRequest) GetService() string {
+	if x != nil {
+		return x.Service
+	}
+	return ""
+}
+
+func (x *ChangeServiceRequest) GetAction() ChangeServiceRequest_Action {
+	if x != nil {
+		return x.Action
+	}
+	return ChangeServiceRequest_ACTION_UNSPECIFIED
+}
+
+func (x *ChangeServiceRequest) GetNode() string {
+	if x != nil {
+		return x.Node
+	}
+	return ""
+}
+
+func (x *ChangeServiceRequest) GetId() string {
+	if x != nil {
+		return x.Id
+	}
+	return ""
+}
+
+func (x *ChangeServiceRequest) GetWeight() int32 {
+	if x != nil {
+		return x.Weight
+	}
+	return 0
+}
+
+func (x *ChangeServiceRequest) GetDryRun() bool {
+	if x != nil {
+		return x.DryRun
+	}
+	return false
+}
+
+func (x *ChangeServiceRequest) GetIfEffect() string {
+	if x != nil {
+		return x.IfEffect
+	}
+	return ""
+}
+
+type ChangeServiceResponse struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Header *ResponseHeader        `protobuf:"bytes,1,opt,name=header,proto3" json:"header,omitempty"`
+	Before *ServiceCalls          `protobuf:"bytes,2,opt,name=before,proto3" json:"before,omitempty"`
+	After  *ServiceCalls          `protobuf:"bytes,3,opt,name=after,proto3" json:"after,omitempty"`
+	// The instance before and after the change, without `since_ms` and `failing_checks`; absent while it does not exist.
+	InstanceBefore *DescribedInstance `protobuf:"bytes,4,opt,name=instance_before,json=instanceBefore,proto3" json:"instance_before,omitempty"`
+	InstanceAfter  *DescribedInstance `protobuf:"bytes,5,opt,name=instance_after,json=instanceAfter,proto3" json:"instance_after,omitempty"`
+	// Identifies the change and the fields above.
+	Effect        string `protobuf:"bytes,6,opt,name=effect,proto3" json:"effect,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ChangeServiceResponse) Reset() {
+	*x = ChangeServiceResponse{}
+	mi := &file_store_v1_traffic_proto_msgTypes[45]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ChangeServiceResponse) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ChangeServiceResponse) ProtoMessage() {}
+
+func (x *ChangeServiceResponse) ProtoReflect() protoreflect.Message {
+	mi := &file_store_v1_traffic_proto_msgTypes[45]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ChangeServiceResponse.ProtoReflect.Descriptor instead.
+func (*ChangeServiceResponse) Descriptor() ([]byte, []int) {
+	return file_store_v1_traffic_proto_rawDescGZIP(), []int{45}
+}
+
+func (x *ChangeServiceResponse) GetHeader() *ResponseHeader {
+	if x != nil {
+		return x.Header
+	}
+	return nil
+}
+
+func (x *ChangeServiceResponse) GetBefore() *ServiceCalls {
+	if x != nil {
+		return x.Before
+	}
+	return nil
+}
+
+func (x *ChangeServiceResponse) GetAfter() *ServiceCalls {
+	if x != nil {
+		return x.After
+	}
+	return nil
+}
+
+func (x *ChangeServiceResponse) GetInstanceBefore() *DescribedInstance {
+	if x != nil {
+		return x.InstanceBefore
+	}
+	return nil
+}
+
+func (x *ChangeServiceResponse) GetInstanceAfter() *DescribedInstance {
+	if x != nil {
+		return x.InstanceAfter
+	}
+	return nil
+}
+
+func (x *ChangeServiceResponse) GetEffect() string {
+	if x != nil {
+		return x.Effect
+	}
+	return ""
+}
+
 var File_store_v1_traffic_proto protoreflect.FileDescriptor
 
 const file_store_v1_traffic_proto_rawDesc = "" +
@@ -3119,7 +4231,108 @@ const file_store_v1_traffic_proto_rawDesc = "" +
 	"\tprincipal\x18\x01 \x01(\tR\tprincipal\x12\x18\n" +
 	"\aaddress\x18\x02 \x01(\tR\aaddress\x12\x1d\n" +
 	"\n" +
-	"user_agent\x18\x03 \x01(\tR\tuserAgent*\\\n" +
+	"user_agent\x18\x03 \x01(\tR\tuserAgent\"{\n" +
+	"\x16DescribeServiceRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12)\n" +
+	"\x04read\x18\x03 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\"\xa3\x04\n" +
+	"\x17DescribeServiceResponse\x120\n" +
+	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12\x16\n" +
+	"\x06region\x18\x02 \x01(\tR\x06region\x122\n" +
+	"\asummary\x18\x03 \x01(\v2\x18.store.v1.ServiceSummaryR\asummary\x12,\n" +
+	"\x05calls\x18\x04 \x01(\v2\x16.store.v1.ServiceCallsR\x05calls\x129\n" +
+	"\tinstances\x18\x05 \x03(\v2\x1b.store.v1.DescribedInstanceR\tinstances\x12@\n" +
+	"\falternatives\x18\x06 \x03(\v2\x1c.store.v1.ServiceAlternativeR\falternatives\x121\n" +
+	"\acallers\x18\a \x03(\v2\x17.store.v1.ServiceCallerR\acallers\x12!\n" +
+	"\fcaller_count\x18\b \x01(\x05R\vcallerCount\x12;\n" +
+	"\rconfiguration\x18\t \x03(\v2\x15.store.v1.ConfigInUseR\rconfiguration\x12.\n" +
+	"\atargets\x18\n" +
+	" \x03(\v2\x14.store.v1.TargetSizeR\atargets\x12\x1c\n" +
+	"\tomissions\x18\v \x03(\tR\tomissions\"\xbd\x02\n" +
+	"\fServiceCalls\x121\n" +
+	"\tbalancing\x18\x01 \x01(\x0e2\x13.store.v1.BalancingR\tbalancing\x125\n" +
+	"\bfailover\x18\x02 \x01(\v2\x19.store.v1.ServiceFailoverR\bfailover\x12=\n" +
+	"\fdestinations\x18\x03 \x03(\v2\x19.store.v1.CallDestinationR\fdestinations\x12)\n" +
+	"\x10called_instances\x18\x04 \x01(\x05R\x0fcalledInstances\x12'\n" +
+	"\x0ffailing_percent\x18\x05 \x01(\x01R\x0efailingPercent\x12\x1a\n" +
+	"\bproblems\x18\x06 \x03(\tR\bproblems\x12\x14\n" +
+	"\x05notes\x18\a \x03(\tR\x05notes\"\xdd\x01\n" +
+	"\x0fCallDestination\x12\x14\n" +
+	"\x05route\x18\x01 \x01(\tR\x05route\x12#\n" +
+	"\rdefault_route\x18\x02 \x01(\bR\fdefaultRoute\x12\x18\n" +
+	"\aservice\x18\x03 \x01(\tR\aservice\x12\x16\n" +
+	"\x06subset\x18\x04 \x01(\tR\x06subset\x12\x12\n" +
+	"\x04port\x18\x05 \x01(\tR\x04port\x12\x18\n" +
+	"\apercent\x18\x06 \x01(\x01R\apercent\x12!\n" +
+	"\tinstances\x18\a \x01(\x05H\x00R\tinstances\x88\x01\x01B\f\n" +
+	"\n" +
+	"_instances\"\x81\x03\n" +
+	"\x11DescribedInstance\x12\x12\n" +
+	"\x04node\x18\x01 \x01(\tR\x04node\x12\x0e\n" +
+	"\x02id\x18\x02 \x01(\tR\x02id\x12\x18\n" +
+	"\aaddress\x18\x03 \x01(\tR\aaddress\x12\x18\n" +
+	"\aversion\x18\x04 \x01(\tR\aversion\x12\x12\n" +
+	"\x04zone\x18\x05 \x01(\tR\x04zone\x12\x16\n" +
+	"\x06weight\x18\x06 \x01(\x05R\x06weight\x12.\n" +
+	"\x06status\x18\a \x01(\x0e2\x16.store.v1.HealthStatusR\x06status\x12\x19\n" +
+	"\bsince_ms\x18\b \x01(\x03R\asinceMs\x12;\n" +
+	"\x0efailing_checks\x18\t \x03(\v2\x14.store.v1.CheckStateR\rfailingChecks\x12\x16\n" +
+	"\x06source\x18\n" +
+	" \x01(\tR\x06source\x12\x16\n" +
+	"\x06called\x18\v \x01(\bR\x06called\x12\x18\n" +
+	"\apercent\x18\f \x01(\x01R\apercent\x12\x16\n" +
+	"\x06reason\x18\r \x01(\tR\x06reason\"\x9c\x01\n" +
+	"\x12ServiceAlternative\x12\x12\n" +
+	"\x04name\x18\x01 \x01(\tR\x04name\x12'\n" +
+	"\x0ffailover_target\x18\x02 \x01(\bR\x0efailoverTarget\x12\x15\n" +
+	"\x06in_use\x18\x03 \x01(\bR\x05inUse\x12\x18\n" +
+	"\ahealthy\x18\x04 \x01(\x05R\ahealthy\x12\x18\n" +
+	"\aproblem\x18\x05 \x01(\tR\aproblem\"}\n" +
+	"\rServiceCaller\x127\n" +
+	"\bidentity\x18\x01 \x01(\v2\x1b.store.v1.TrafficSubscriberR\bidentity\x12\x1d\n" +
+	"\n" +
+	"xds_client\x18\x02 \x01(\tR\txdsClient\x12\x14\n" +
+	"\x05count\x18\x03 \x01(\x05R\x05count\"\xea\x01\n" +
+	"\vConfigInUse\x12%\n" +
+	"\x03key\x18\x01 \x01(\v2\x13.store.v1.ConfigKeyR\x03key\x12'\n" +
+	"\x0frunning_version\x18\x02 \x01(\x03R\x0erunningVersion\x12#\n" +
+	"\rmeant_version\x18\x03 \x01(\x03R\fmeantVersion\x12\x18\n" +
+	"\afailure\x18\x04 \x01(\tR\afailure\x12.\n" +
+	"\x06origin\x18\x05 \x01(\v2\x16.store.v1.ConfigOriginR\x06origin\x12\x1c\n" +
+	"\tinstances\x18\x06 \x03(\tR\tinstances\"\xa1\x01\n" +
+	"\n" +
+	"TargetSize\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12\x16\n" +
+	"\x06subset\x18\x03 \x01(\tR\x06subset\x12\x12\n" +
+	"\x04port\x18\x04 \x01(\tR\x04port\x12!\n" +
+	"\tinstances\x18\x05 \x01(\x05H\x00R\tinstances\x88\x01\x01B\f\n" +
+	"\n" +
+	"_instances\"\xa2\x03\n" +
+	"\x14ChangeServiceRequest\x12\x1c\n" +
+	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x18\n" +
+	"\aservice\x18\x02 \x01(\tR\aservice\x12=\n" +
+	"\x06action\x18\x03 \x01(\x0e2%.store.v1.ChangeServiceRequest.ActionR\x06action\x12\x12\n" +
+	"\x04node\x18\x04 \x01(\tR\x04node\x12\x0e\n" +
+	"\x02id\x18\x05 \x01(\tR\x02id\x12\x16\n" +
+	"\x06weight\x18\x06 \x01(\x05R\x06weight\x12\x17\n" +
+	"\adry_run\x18\a \x01(\bR\x06dryRun\x12\x1b\n" +
+	"\tif_effect\x18\b \x01(\tR\bifEffect\"\xa0\x01\n" +
+	"\x06Action\x12\x16\n" +
+	"\x12ACTION_UNSPECIFIED\x10\x00\x12\x10\n" +
+	"\fACTION_DRAIN\x10\x01\x12\x12\n" +
+	"\x0eACTION_UNDRAIN\x10\x02\x12\x15\n" +
+	"\x11ACTION_SET_WEIGHT\x10\x03\x12\x17\n" +
+	"\x13ACTION_RESET_WEIGHT\x10\x04\x12\x15\n" +
+	"\x11ACTION_DEREGISTER\x10\x05\x12\x11\n" +
+	"\rACTION_DELETE\x10\x06\"\xc9\x02\n" +
+	"\x15ChangeServiceResponse\x120\n" +
+	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12.\n" +
+	"\x06before\x18\x02 \x01(\v2\x16.store.v1.ServiceCallsR\x06before\x12,\n" +
+	"\x05after\x18\x03 \x01(\v2\x16.store.v1.ServiceCallsR\x05after\x12D\n" +
+	"\x0finstance_before\x18\x04 \x01(\v2\x1b.store.v1.DescribedInstanceR\x0einstanceBefore\x12B\n" +
+	"\x0einstance_after\x18\x05 \x01(\v2\x1b.store.v1.DescribedInstanceR\rinstanceAfter\x12\x16\n" +
+	"\x06effect\x18\x06 \x01(\tR\x06effect*\\\n" +
 	"\vEnforcement\x12\x1b\n" +
 	"\x17ENFORCEMENT_UNSPECIFIED\x10\x00\x12\x17\n" +
 	"\x13ENFORCEMENT_ENFORCE\x10\x01\x12\x17\n" +
@@ -3133,12 +4346,14 @@ const file_store_v1_traffic_proto_rawDesc = "" +
 	"\x1bTRAFFIC_SUPPORT_UNSPECIFIED\x10\x00\x12\x18\n" +
 	"\x14TRAFFIC_SUPPORT_NONE\x10\x01\x12!\n" +
 	"\x1dTRAFFIC_SUPPORT_DEFAULT_ROUTE\x10\x02\x12\x1a\n" +
-	"\x16TRAFFIC_SUPPORT_ROUTES\x10\x032\xbd\x02\n" +
+	"\x16TRAFFIC_SUPPORT_ROUTES\x10\x032\xe7\x03\n" +
 	"\aTraffic\x12@\n" +
 	"\x03Get\x12\x1b.store.v1.TrafficGetRequest\x1a\x1c.store.v1.TrafficGetResponse\x12L\n" +
 	"\aExplain\x12\x1f.store.v1.TrafficExplainRequest\x1a .store.v1.TrafficExplainResponse\x12H\n" +
 	"\x05Watch\x12\x1d.store.v1.TrafficWatchRequest\x1a\x1e.store.v1.TrafficWatchResponse0\x01\x12X\n" +
-	"\vSubscribers\x12#.store.v1.TrafficSubscribersRequest\x1a$.store.v1.TrafficSubscribersResponseB\x14\n" +
+	"\vSubscribers\x12#.store.v1.TrafficSubscribersRequest\x1a$.store.v1.TrafficSubscribersResponse\x12V\n" +
+	"\x0fDescribeService\x12 .store.v1.DescribeServiceRequest\x1a!.store.v1.DescribeServiceResponse\x12P\n" +
+	"\rChangeService\x12\x1e.store.v1.ChangeServiceRequest\x1a\x1f.store.v1.ChangeServiceResponseB\x14\n" +
 	"\x10dev.store.api.v1P\x01b\x06proto3"
 
 var (
@@ -3153,124 +4368,169 @@ func file_store_v1_traffic_proto_rawDescGZIP() []byte {
 	return file_store_v1_traffic_proto_rawDescData
 }
 
-var file_store_v1_traffic_proto_enumTypes = make([]protoimpl.EnumInfo, 3)
-var file_store_v1_traffic_proto_msgTypes = make([]protoimpl.MessageInfo, 41)
+var file_store_v1_traffic_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
+var file_store_v1_traffic_proto_msgTypes = make([]protoimpl.MessageInfo, 52)
 var file_store_v1_traffic_proto_goTypes = []any{
 	(Enforcement)(0),                   // 0: store.v1.Enforcement
 	(Encryption)(0),                    // 1: store.v1.Encryption
 	(TrafficSupport)(0),                // 2: store.v1.TrafficSupport
-	(*TrafficPolicy)(nil),              // 3: store.v1.TrafficPolicy
-	(*TrafficConsent)(nil),             // 4: store.v1.TrafficConsent
-	(*TrafficAuthorization)(nil),       // 5: store.v1.TrafficAuthorization
-	(*TrafficCallerRule)(nil),          // 6: store.v1.TrafficCallerRule
-	(*TrafficTls)(nil),                 // 7: store.v1.TrafficTls
-	(*TrafficSubset)(nil),              // 8: store.v1.TrafficSubset
-	(*TrafficRoute)(nil),               // 9: store.v1.TrafficRoute
-	(*TrafficMatch)(nil),               // 10: store.v1.TrafficMatch
-	(*TrafficValueMatch)(nil),          // 11: store.v1.TrafficValueMatch
-	(*TrafficTarget)(nil),              // 12: store.v1.TrafficTarget
-	(*TrafficTargetTls)(nil),           // 13: store.v1.TrafficTargetTls
-	(*TrafficRedirect)(nil),            // 14: store.v1.TrafficRedirect
-	(*TrafficRewrite)(nil),             // 15: store.v1.TrafficRewrite
-	(*TrafficMirror)(nil),              // 16: store.v1.TrafficMirror
-	(*TrafficHeaders)(nil),             // 17: store.v1.TrafficHeaders
-	(*TrafficRules)(nil),               // 18: store.v1.TrafficRules
-	(*TrafficRetry)(nil),               // 19: store.v1.TrafficRetry
-	(*TrafficBreaker)(nil),             // 20: store.v1.TrafficBreaker
-	(*TrafficEjection)(nil),            // 21: store.v1.TrafficEjection
-	(*TrafficRateLimit)(nil),           // 22: store.v1.TrafficRateLimit
-	(*TrafficFault)(nil),               // 23: store.v1.TrafficFault
-	(*TrafficGetRequest)(nil),          // 24: store.v1.TrafficGetRequest
-	(*TrafficGetResponse)(nil),         // 25: store.v1.TrafficGetResponse
-	(*TrafficVersion)(nil),             // 26: store.v1.TrafficVersion
-	(*TrafficExplainRequest)(nil),      // 27: store.v1.TrafficExplainRequest
-	(*TrafficExplainResponse)(nil),     // 28: store.v1.TrafficExplainResponse
-	(*TrafficDecision)(nil),            // 29: store.v1.TrafficDecision
-	(*TrafficStep)(nil),                // 30: store.v1.TrafficStep
-	(*TrafficDestination)(nil),         // 31: store.v1.TrafficDestination
-	(*TrafficWatchRequest)(nil),        // 32: store.v1.TrafficWatchRequest
-	(*TrafficWatchResponse)(nil),       // 33: store.v1.TrafficWatchResponse
-	(*TrafficSubscribersRequest)(nil),  // 34: store.v1.TrafficSubscribersRequest
-	(*TrafficSubscribersResponse)(nil), // 35: store.v1.TrafficSubscribersResponse
-	(*TrafficSubscriberGroup)(nil),     // 36: store.v1.TrafficSubscriberGroup
-	(*TrafficSubscriber)(nil),          // 37: store.v1.TrafficSubscriber
-	nil,                                // 38: store.v1.TrafficSubset.MetadataEntry
-	nil,                                // 39: store.v1.TrafficHeaders.SetEntry
-	nil,                                // 40: store.v1.TrafficHeaders.AddEntry
-	nil,                                // 41: store.v1.TrafficExplainRequest.HeadersEntry
-	nil,                                // 42: store.v1.TrafficWatchRequest.KnownEntry
-	nil,                                // 43: store.v1.TrafficWatchResponse.ChecksumsEntry
-	(Balancing)(0),                     // 44: store.v1.Balancing
-	(*ReadOptions)(nil),                // 45: store.v1.ReadOptions
-	(*ResponseHeader)(nil),             // 46: store.v1.ResponseHeader
-	(*ConfigInstance)(nil),             // 47: store.v1.ConfigInstance
+	(ChangeServiceRequest_Action)(0),   // 3: store.v1.ChangeServiceRequest.Action
+	(*TrafficPolicy)(nil),              // 4: store.v1.TrafficPolicy
+	(*TrafficConsent)(nil),             // 5: store.v1.TrafficConsent
+	(*TrafficAuthorization)(nil),       // 6: store.v1.TrafficAuthorization
+	(*TrafficCallerRule)(nil),          // 7: store.v1.TrafficCallerRule
+	(*TrafficTls)(nil),                 // 8: store.v1.TrafficTls
+	(*TrafficSubset)(nil),              // 9: store.v1.TrafficSubset
+	(*TrafficRoute)(nil),               // 10: store.v1.TrafficRoute
+	(*TrafficMatch)(nil),               // 11: store.v1.TrafficMatch
+	(*TrafficValueMatch)(nil),          // 12: store.v1.TrafficValueMatch
+	(*TrafficTarget)(nil),              // 13: store.v1.TrafficTarget
+	(*TrafficTargetTls)(nil),           // 14: store.v1.TrafficTargetTls
+	(*TrafficRedirect)(nil),            // 15: store.v1.TrafficRedirect
+	(*TrafficRewrite)(nil),             // 16: store.v1.TrafficRewrite
+	(*TrafficMirror)(nil),              // 17: store.v1.TrafficMirror
+	(*TrafficHeaders)(nil),             // 18: store.v1.TrafficHeaders
+	(*TrafficRules)(nil),               // 19: store.v1.TrafficRules
+	(*TrafficRetry)(nil),               // 20: store.v1.TrafficRetry
+	(*TrafficBreaker)(nil),             // 21: store.v1.TrafficBreaker
+	(*TrafficEjection)(nil),            // 22: store.v1.TrafficEjection
+	(*TrafficRateLimit)(nil),           // 23: store.v1.TrafficRateLimit
+	(*TrafficFault)(nil),               // 24: store.v1.TrafficFault
+	(*TrafficGetRequest)(nil),          // 25: store.v1.TrafficGetRequest
+	(*TrafficGetResponse)(nil),         // 26: store.v1.TrafficGetResponse
+	(*TrafficVersion)(nil),             // 27: store.v1.TrafficVersion
+	(*TrafficExplainRequest)(nil),      // 28: store.v1.TrafficExplainRequest
+	(*TrafficExplainResponse)(nil),     // 29: store.v1.TrafficExplainResponse
+	(*TrafficDecision)(nil),            // 30: store.v1.TrafficDecision
+	(*TrafficStep)(nil),                // 31: store.v1.TrafficStep
+	(*TrafficDestination)(nil),         // 32: store.v1.TrafficDestination
+	(*TrafficWatchRequest)(nil),        // 33: store.v1.TrafficWatchRequest
+	(*TrafficWatchResponse)(nil),       // 34: store.v1.TrafficWatchResponse
+	(*TrafficSubscribersRequest)(nil),  // 35: store.v1.TrafficSubscribersRequest
+	(*TrafficSubscribersResponse)(nil), // 36: store.v1.TrafficSubscribersResponse
+	(*TrafficSubscriberGroup)(nil),     // 37: store.v1.TrafficSubscriberGroup
+	(*TrafficSubscriber)(nil),          // 38: store.v1.TrafficSubscriber
+	(*DescribeServiceRequest)(nil),     // 39: store.v1.DescribeServiceRequest
+	(*DescribeServiceResponse)(nil),    // 40: store.v1.DescribeServiceResponse
+	(*ServiceCalls)(nil),               // 41: store.v1.ServiceCalls
+	(*CallDestination)(nil),            // 42: store.v1.CallDestination
+	(*DescribedInstance)(nil),          // 43: store.v1.DescribedInstance
+	(*ServiceAlternative)(nil),         // 44: store.v1.ServiceAlternative
+	(*ServiceCaller)(nil),              // 45: store.v1.ServiceCaller
+	(*ConfigInUse)(nil),                // 46: store.v1.ConfigInUse
+	(*TargetSize)(nil),                 // 47: store.v1.TargetSize
+	(*ChangeServiceRequest)(nil),       // 48: store.v1.ChangeServiceRequest
+	(*ChangeServiceResponse)(nil),      // 49: store.v1.ChangeServiceResponse
+	nil,                                // 50: store.v1.TrafficSubset.MetadataEntry
+	nil,                                // 51: store.v1.TrafficHeaders.SetEntry
+	nil,                                // 52: store.v1.TrafficHeaders.AddEntry
+	nil,                                // 53: store.v1.TrafficExplainRequest.HeadersEntry
+	nil,                                // 54: store.v1.TrafficWatchRequest.KnownEntry
+	nil,                                // 55: store.v1.TrafficWatchResponse.ChecksumsEntry
+	(Balancing)(0),                     // 56: store.v1.Balancing
+	(*ReadOptions)(nil),                // 57: store.v1.ReadOptions
+	(*ResponseHeader)(nil),             // 58: store.v1.ResponseHeader
+	(*ConfigInstance)(nil),             // 59: store.v1.ConfigInstance
+	(*ServiceSummary)(nil),             // 60: store.v1.ServiceSummary
+	(*ServiceFailover)(nil),            // 61: store.v1.ServiceFailover
+	(HealthStatus)(0),                  // 62: store.v1.HealthStatus
+	(*CheckState)(nil),                 // 63: store.v1.CheckState
+	(*ConfigKey)(nil),                  // 64: store.v1.ConfigKey
+	(*ConfigOrigin)(nil),               // 65: store.v1.ConfigOrigin
 }
 var file_store_v1_traffic_proto_depIdxs = []int32{
-	8,  // 0: store.v1.TrafficPolicy.subsets:type_name -> store.v1.TrafficSubset
-	9,  // 1: store.v1.TrafficPolicy.routes:type_name -> store.v1.TrafficRoute
-	18, // 2: store.v1.TrafficPolicy.rules:type_name -> store.v1.TrafficRules
-	44, // 3: store.v1.TrafficPolicy.balancing:type_name -> store.v1.Balancing
-	20, // 4: store.v1.TrafficPolicy.breaker:type_name -> store.v1.TrafficBreaker
-	21, // 5: store.v1.TrafficPolicy.ejection:type_name -> store.v1.TrafficEjection
-	7,  // 6: store.v1.TrafficPolicy.tls:type_name -> store.v1.TrafficTls
-	5,  // 7: store.v1.TrafficPolicy.authorization:type_name -> store.v1.TrafficAuthorization
-	4,  // 8: store.v1.TrafficPolicy.consent:type_name -> store.v1.TrafficConsent
+	9,  // 0: store.v1.TrafficPolicy.subsets:type_name -> store.v1.TrafficSubset
+	10, // 1: store.v1.TrafficPolicy.routes:type_name -> store.v1.TrafficRoute
+	19, // 2: store.v1.TrafficPolicy.rules:type_name -> store.v1.TrafficRules
+	56, // 3: store.v1.TrafficPolicy.balancing:type_name -> store.v1.Balancing
+	21, // 4: store.v1.TrafficPolicy.breaker:type_name -> store.v1.TrafficBreaker
+	22, // 5: store.v1.TrafficPolicy.ejection:type_name -> store.v1.TrafficEjection
+	8,  // 6: store.v1.TrafficPolicy.tls:type_name -> store.v1.TrafficTls
+	6,  // 7: store.v1.TrafficPolicy.authorization:type_name -> store.v1.TrafficAuthorization
+	5,  // 8: store.v1.TrafficPolicy.consent:type_name -> store.v1.TrafficConsent
 	0,  // 9: store.v1.TrafficAuthorization.mode:type_name -> store.v1.Enforcement
-	6,  // 10: store.v1.TrafficAuthorization.allow:type_name -> store.v1.TrafficCallerRule
+	7,  // 10: store.v1.TrafficAuthorization.allow:type_name -> store.v1.TrafficCallerRule
 	1,  // 11: store.v1.TrafficTls.mode:type_name -> store.v1.Encryption
-	38, // 12: store.v1.TrafficSubset.metadata:type_name -> store.v1.TrafficSubset.MetadataEntry
-	10, // 13: store.v1.TrafficRoute.matches:type_name -> store.v1.TrafficMatch
-	12, // 14: store.v1.TrafficRoute.targets:type_name -> store.v1.TrafficTarget
-	14, // 15: store.v1.TrafficRoute.redirect:type_name -> store.v1.TrafficRedirect
-	15, // 16: store.v1.TrafficRoute.rewrite:type_name -> store.v1.TrafficRewrite
-	16, // 17: store.v1.TrafficRoute.mirror:type_name -> store.v1.TrafficMirror
-	17, // 18: store.v1.TrafficRoute.request_headers:type_name -> store.v1.TrafficHeaders
-	17, // 19: store.v1.TrafficRoute.response_headers:type_name -> store.v1.TrafficHeaders
-	18, // 20: store.v1.TrafficRoute.rules:type_name -> store.v1.TrafficRules
-	11, // 21: store.v1.TrafficMatch.headers:type_name -> store.v1.TrafficValueMatch
-	11, // 22: store.v1.TrafficMatch.query:type_name -> store.v1.TrafficValueMatch
-	13, // 23: store.v1.TrafficTarget.tls:type_name -> store.v1.TrafficTargetTls
-	39, // 24: store.v1.TrafficHeaders.set:type_name -> store.v1.TrafficHeaders.SetEntry
-	40, // 25: store.v1.TrafficHeaders.add:type_name -> store.v1.TrafficHeaders.AddEntry
-	19, // 26: store.v1.TrafficRules.retry:type_name -> store.v1.TrafficRetry
-	22, // 27: store.v1.TrafficRules.rate_limit:type_name -> store.v1.TrafficRateLimit
-	23, // 28: store.v1.TrafficRules.fault:type_name -> store.v1.TrafficFault
-	45, // 29: store.v1.TrafficGetRequest.read:type_name -> store.v1.ReadOptions
-	46, // 30: store.v1.TrafficGetResponse.header:type_name -> store.v1.ResponseHeader
-	26, // 31: store.v1.TrafficGetResponse.policies:type_name -> store.v1.TrafficVersion
-	3,  // 32: store.v1.TrafficVersion.policy:type_name -> store.v1.TrafficPolicy
-	3,  // 33: store.v1.TrafficVersion.resolved:type_name -> store.v1.TrafficPolicy
-	41, // 34: store.v1.TrafficExplainRequest.headers:type_name -> store.v1.TrafficExplainRequest.HeadersEntry
-	47, // 35: store.v1.TrafficExplainRequest.caller:type_name -> store.v1.ConfigInstance
-	46, // 36: store.v1.TrafficExplainResponse.header:type_name -> store.v1.ResponseHeader
-	30, // 37: store.v1.TrafficExplainResponse.steps:type_name -> store.v1.TrafficStep
-	31, // 38: store.v1.TrafficExplainResponse.destinations:type_name -> store.v1.TrafficDestination
-	18, // 39: store.v1.TrafficExplainResponse.rules:type_name -> store.v1.TrafficRules
-	29, // 40: store.v1.TrafficExplainResponse.authorization:type_name -> store.v1.TrafficDecision
-	13, // 41: store.v1.TrafficDestination.tls:type_name -> store.v1.TrafficTargetTls
-	29, // 42: store.v1.TrafficDestination.authorization:type_name -> store.v1.TrafficDecision
-	47, // 43: store.v1.TrafficWatchRequest.caller:type_name -> store.v1.ConfigInstance
-	42, // 44: store.v1.TrafficWatchRequest.known:type_name -> store.v1.TrafficWatchRequest.KnownEntry
-	46, // 45: store.v1.TrafficWatchResponse.header:type_name -> store.v1.ResponseHeader
-	26, // 46: store.v1.TrafficWatchResponse.policies:type_name -> store.v1.TrafficVersion
-	43, // 47: store.v1.TrafficWatchResponse.checksums:type_name -> store.v1.TrafficWatchResponse.ChecksumsEntry
-	46, // 48: store.v1.TrafficSubscribersResponse.header:type_name -> store.v1.ResponseHeader
-	36, // 49: store.v1.TrafficSubscribersResponse.groups:type_name -> store.v1.TrafficSubscriberGroup
+	50, // 12: store.v1.TrafficSubset.metadata:type_name -> store.v1.TrafficSubset.MetadataEntry
+	11, // 13: store.v1.TrafficRoute.matches:type_name -> store.v1.TrafficMatch
+	13, // 14: store.v1.TrafficRoute.targets:type_name -> store.v1.TrafficTarget
+	15, // 15: store.v1.TrafficRoute.redirect:type_name -> store.v1.TrafficRedirect
+	16, // 16: store.v1.TrafficRoute.rewrite:type_name -> store.v1.TrafficRewrite
+	17, // 17: store.v1.TrafficRoute.mirror:type_name -> store.v1.TrafficMirror
+	18, // 18: store.v1.TrafficRoute.request_headers:type_name -> store.v1.TrafficHeaders
+	18, // 19: store.v1.TrafficRoute.response_headers:type_name -> store.v1.TrafficHeaders
+	19, // 20: store.v1.TrafficRoute.rules:type_name -> store.v1.TrafficRules
+	12, // 21: store.v1.TrafficMatch.headers:type_name -> store.v1.TrafficValueMatch
+	12, // 22: store.v1.TrafficMatch.query:type_name -> store.v1.TrafficValueMatch
+	14, // 23: store.v1.TrafficTarget.tls:type_name -> store.v1.TrafficTargetTls
+	51, // 24: store.v1.TrafficHeaders.set:type_name -> store.v1.TrafficHeaders.SetEntry
+	52, // 25: store.v1.TrafficHeaders.add:type_name -> store.v1.TrafficHeaders.AddEntry
+	20, // 26: store.v1.TrafficRules.retry:type_name -> store.v1.TrafficRetry
+	23, // 27: store.v1.TrafficRules.rate_limit:type_name -> store.v1.TrafficRateLimit
+	24, // 28: store.v1.TrafficRules.fault:type_name -> store.v1.TrafficFault
+	57, // 29: store.v1.TrafficGetRequest.read:type_name -> store.v1.ReadOptions
+	58, // 30: store.v1.TrafficGetResponse.header:type_name -> store.v1.ResponseHeader
+	27, // 31: store.v1.TrafficGetResponse.policies:type_name -> store.v1.TrafficVersion
+	4,  // 32: store.v1.TrafficVersion.policy:type_name -> store.v1.TrafficPolicy
+	4,  // 33: store.v1.TrafficVersion.resolved:type_name -> store.v1.TrafficPolicy
+	53, // 34: store.v1.TrafficExplainRequest.headers:type_name -> store.v1.TrafficExplainRequest.HeadersEntry
+	59, // 35: store.v1.TrafficExplainRequest.caller:type_name -> store.v1.ConfigInstance
+	58, // 36: store.v1.TrafficExplainResponse.header:type_name -> store.v1.ResponseHeader
+	31, // 37: store.v1.TrafficExplainResponse.steps:type_name -> store.v1.TrafficStep
+	32, // 38: store.v1.TrafficExplainResponse.destinations:type_name -> store.v1.TrafficDestination
+	19, // 39: store.v1.TrafficExplainResponse.rules:type_name -> store.v1.TrafficRules
+	30, // 40: store.v1.TrafficExplainResponse.authorization:type_name -> store.v1.TrafficDecision
+	14, // 41: store.v1.TrafficDestination.tls:type_name -> store.v1.TrafficTargetTls
+	30, // 42: store.v1.TrafficDestination.authorization:type_name -> store.v1.TrafficDecision
+	59, // 43: store.v1.TrafficWatchRequest.caller:type_name -> store.v1.ConfigInstance
+	54, // 44: store.v1.TrafficWatchRequest.known:type_name -> store.v1.TrafficWatchRequest.KnownEntry
+	58, // 45: store.v1.TrafficWatchResponse.header:type_name -> store.v1.ResponseHeader
+	27, // 46: store.v1.TrafficWatchResponse.policies:type_name -> store.v1.TrafficVersion
+	55, // 47: store.v1.TrafficWatchResponse.checksums:type_name -> store.v1.TrafficWatchResponse.ChecksumsEntry
+	58, // 48: store.v1.TrafficSubscribersResponse.header:type_name -> store.v1.ResponseHeader
+	37, // 49: store.v1.TrafficSubscribersResponse.groups:type_name -> store.v1.TrafficSubscriberGroup
 	2,  // 50: store.v1.TrafficSubscriberGroup.support:type_name -> store.v1.TrafficSupport
-	37, // 51: store.v1.TrafficSubscriberGroup.subscribers:type_name -> store.v1.TrafficSubscriber
-	24, // 52: store.v1.Traffic.Get:input_type -> store.v1.TrafficGetRequest
-	27, // 53: store.v1.Traffic.Explain:input_type -> store.v1.TrafficExplainRequest
-	32, // 54: store.v1.Traffic.Watch:input_type -> store.v1.TrafficWatchRequest
-	34, // 55: store.v1.Traffic.Subscribers:input_type -> store.v1.TrafficSubscribersRequest
-	25, // 56: store.v1.Traffic.Get:output_type -> store.v1.TrafficGetResponse
-	28, // 57: store.v1.Traffic.Explain:output_type -> store.v1.TrafficExplainResponse
-	33, // 58: store.v1.Traffic.Watch:output_type -> store.v1.TrafficWatchResponse
-	35, // 59: store.v1.Traffic.Subscribers:output_type -> store.v1.TrafficSubscribersResponse
-	56, // [56:60] is the sub-list for method output_type
-	52, // [52:56] is the sub-list for method input_type
-	52, // [52:52] is the sub-list for extension type_name
-	52, // [52:52] is the sub-list for extension extendee
-	0,  // [0:52] is the sub-list for field type_name
+	38, // 51: store.v1.TrafficSubscriberGroup.subscribers:type_name -> store.v1.TrafficSubscriber
+	57, // 52: store.v1.DescribeServiceRequest.read:type_name -> store.v1.ReadOptions
+	58, // 53: store.v1.DescribeServiceResponse.header:type_name -> store.v1.ResponseHeader
+	60, // 54: store.v1.DescribeServiceResponse.summary:type_name -> store.v1.ServiceSummary
+	41, // 55: store.v1.DescribeServiceResponse.calls:type_name -> store.v1.ServiceCalls
+	43, // 56: store.v1.DescribeServiceResponse.instances:type_name -> store.v1.DescribedInstance
+	44, // 57: store.v1.DescribeServiceResponse.alternatives:type_name -> store.v1.ServiceAlternative
+	45, // 58: store.v1.DescribeServiceResponse.callers:type_name -> store.v1.ServiceCaller
+	46, // 59: store.v1.DescribeServiceResponse.configuration:type_name -> store.v1.ConfigInUse
+	47, // 60: store.v1.DescribeServiceResponse.targets:type_name -> store.v1.TargetSize
+	56, // 61: store.v1.ServiceCalls.balancing:type_name -> store.v1.Balancing
+	61, // 62: store.v1.ServiceCalls.failover:type_name -> store.v1.ServiceFailover
+	42, // 63: store.v1.ServiceCalls.destinations:type_name -> store.v1.CallDestination
+	62, // 64: store.v1.DescribedInstance.status:type_name -> store.v1.HealthStatus
+	63, // 65: store.v1.DescribedInstance.failing_checks:type_name -> store.v1.CheckState
+	38, // 66: store.v1.ServiceCaller.identity:type_name -> store.v1.TrafficSubscriber
+	64, // 67: store.v1.ConfigInUse.key:type_name -> store.v1.ConfigKey
+	65, // 68: store.v1.ConfigInUse.origin:type_name -> store.v1.ConfigOrigin
+	3,  // 69: store.v1.ChangeServiceRequest.action:type_name -> store.v1.ChangeServiceRequest.Action
+	58, // 70: store.v1.ChangeServiceResponse.header:type_name -> store.v1.ResponseHeader
+	41, // 71: store.v1.ChangeServiceResponse.before:type_name -> store.v1.ServiceCalls
+	41, // 72: store.v1.ChangeServiceResponse.after:type_name -> store.v1.ServiceCalls
+	43, // 73: store.v1.ChangeServiceResponse.instance_before:type_name -> store.v1.DescribedInstance
+	43, // 74: store.v1.ChangeServiceResponse.instance_after:type_name -> store.v1.DescribedInstance
+	25, // 75: store.v1.Traffic.Get:input_type -> store.v1.TrafficGetRequest
+	28, // 76: store.v1.Traffic.Explain:input_type -> store.v1.TrafficExplainRequest
+	33, // 77: store.v1.Traffic.Watch:input_type -> store.v1.TrafficWatchRequest
+	35, // 78: store.v1.Traffic.Subscribers:input_type -> store.v1.TrafficSubscribersRequest
+	39, // 79: store.v1.Traffic.DescribeService:input_type -> store.v1.DescribeServiceRequest
+	48, // 80: store.v1.Traffic.ChangeService:input_type -> store.v1.ChangeServiceRequest
+	26, // 81: store.v1.Traffic.Get:output_type -> store.v1.TrafficGetResponse
+	29, // 82: store.v1.Traffic.Explain:output_type -> store.v1.TrafficExplainResponse
+	34, // 83: store.v1.Traffic.Watch:output_type -> store.v1.TrafficWatchResponse
+	36, // 84: store.v1.Traffic.Subscribers:output_type -> store.v1.TrafficSubscribersResponse
+	40, // 85: store.v1.Traffic.DescribeService:output_type -> store.v1.DescribeServiceResponse
+	49, // 86: store.v1.Traffic.ChangeService:output_type -> store.v1.ChangeServiceResponse
+	81, // [81:87] is the sub-list for method output_type
+	75, // [75:81] is the sub-list for method input_type
+	75, // [75:75] is the sub-list for extension type_name
+	75, // [75:75] is the sub-list for extension extendee
+	0,  // [0:75] is the sub-list for field type_name
 }
 
 func init() { file_store_v1_traffic_proto_init() }
@@ -3285,13 +4545,15 @@ func file_store_v1_traffic_proto_init() {
 	file_store_v1_traffic_proto_msgTypes[8].OneofWrappers = []any{}
 	file_store_v1_traffic_proto_msgTypes[9].OneofWrappers = []any{}
 	file_store_v1_traffic_proto_msgTypes[15].OneofWrappers = []any{}
+	file_store_v1_traffic_proto_msgTypes[38].OneofWrappers = []any{}
+	file_store_v1_traffic_proto_msgTypes[43].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_store_v1_traffic_proto_rawDesc), len(file_store_v1_traffic_proto_rawDesc)),
-			NumEnums:      3,
-			NumMessages:   41,
+			NumEnums:      4,
+			NumMessages:   52,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

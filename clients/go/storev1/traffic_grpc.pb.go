@@ -25,10 +25,12 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Traffic_Get_FullMethodName         = "/store.v1.Traffic/Get"
-	Traffic_Explain_FullMethodName     = "/store.v1.Traffic/Explain"
-	Traffic_Watch_FullMethodName       = "/store.v1.Traffic/Watch"
-	Traffic_Subscribers_FullMethodName = "/store.v1.Traffic/Subscribers"
+	Traffic_Get_FullMethodName             = "/store.v1.Traffic/Get"
+	Traffic_Explain_FullMethodName         = "/store.v1.Traffic/Explain"
+	Traffic_Watch_FullMethodName           = "/store.v1.Traffic/Watch"
+	Traffic_Subscribers_FullMethodName     = "/store.v1.Traffic/Subscribers"
+	Traffic_DescribeService_FullMethodName = "/store.v1.Traffic/DescribeService"
+	Traffic_ChangeService_FullMethodName   = "/store.v1.Traffic/ChangeService"
 )
 
 // TrafficClient is the client API for Traffic service.
@@ -44,6 +46,13 @@ type TrafficClient interface {
 	// Lists the clients on all members that subscribe to services through Subscriptions.Subscribe, by how much of a policy
 	// they apply. The caller needs write permission on the policies.
 	Subscribers(ctx context.Context, in *TrafficSubscribersRequest, opts ...grpc.CallOption) (*TrafficSubscribersResponse, error)
+	// Describes a service: which instances get its calls and why, its callers on all members, and the health and the
+	// configuration versions of its instances. It needs read permission on the service, and leaves out the traffic policies
+	// and entries that the caller may not read.
+	DescribeService(ctx context.Context, in *DescribeServiceRequest, opts ...grpc.CallOption) (*DescribeServiceResponse, error)
+	// Previews an operator's change of a service, or makes it if it still has the previewed effect. Otherwise it fails with
+	// ABORTED/VERSION_CONFLICT. It needs read permission on the service, and the permission of the same change in Discovery.
+	ChangeService(ctx context.Context, in *ChangeServiceRequest, opts ...grpc.CallOption) (*ChangeServiceResponse, error)
 }
 
 type trafficClient struct {
@@ -103,6 +112,26 @@ func (c *trafficClient) Subscribers(ctx context.Context, in *TrafficSubscribersR
 	return out, nil
 }
 
+func (c *trafficClient) DescribeService(ctx context.Context, in *DescribeServiceRequest, opts ...grpc.CallOption) (*DescribeServiceResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(DescribeServiceResponse)
+	err := c.cc.Invoke(ctx, Traffic_DescribeService_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *trafficClient) ChangeService(ctx context.Context, in *ChangeServiceRequest, opts ...grpc.CallOption) (*ChangeServiceResponse, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ChangeServiceResponse)
+	err := c.cc.Invoke(ctx, Traffic_ChangeService_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // TrafficServer is the server API for Traffic service.
 // All implementations must embed UnimplementedTrafficServer
 // for forward compatibility.
@@ -116,6 +145,13 @@ type TrafficServer interface {
 	// Lists the clients on all members that subscribe to services through Subscriptions.Subscribe, by how much of a policy
 	// they apply. The caller needs write permission on the policies.
 	Subscribers(context.Context, *TrafficSubscribersRequest) (*TrafficSubscribersResponse, error)
+	// Describes a service: which instances get its calls and why, its callers on all members, and the health and the
+	// configuration versions of its instances. It needs read permission on the service, and leaves out the traffic policies
+	// and entries that the caller may not read.
+	DescribeService(context.Context, *DescribeServiceRequest) (*DescribeServiceResponse, error)
+	// Previews an operator's change of a service, or makes it if it still has the previewed effect. Otherwise it fails with
+	// ABORTED/VERSION_CONFLICT. It needs read permission on the service, and the permission of the same change in Discovery.
+	ChangeService(context.Context, *ChangeServiceRequest) (*ChangeServiceResponse, error)
 	mustEmbedUnimplementedTrafficServer()
 }
 
@@ -137,6 +173,12 @@ func (UnimplementedTrafficServer) Watch(*TrafficWatchRequest, grpc.ServerStreami
 }
 func (UnimplementedTrafficServer) Subscribers(context.Context, *TrafficSubscribersRequest) (*TrafficSubscribersResponse, error) {
 	return nil, status.Error(codes.Unimplemented, "method Subscribers not implemented")
+}
+func (UnimplementedTrafficServer) DescribeService(context.Context, *DescribeServiceRequest) (*DescribeServiceResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method DescribeService not implemented")
+}
+func (UnimplementedTrafficServer) ChangeService(context.Context, *ChangeServiceRequest) (*ChangeServiceResponse, error) {
+	return nil, status.Error(codes.Unimplemented, "method ChangeService not implemented")
 }
 func (UnimplementedTrafficServer) mustEmbedUnimplementedTrafficServer() {}
 func (UnimplementedTrafficServer) testEmbeddedByValue()                 {}
@@ -224,6 +266,42 @@ func _Traffic_Subscribers_Handler(srv interface{}, ctx context.Context, dec func
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Traffic_DescribeService_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(DescribeServiceRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TrafficServer).DescribeService(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Traffic_DescribeService_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TrafficServer).DescribeService(ctx, req.(*DescribeServiceRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Traffic_ChangeService_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ChangeServiceRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(TrafficServer).ChangeService(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Traffic_ChangeService_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(TrafficServer).ChangeService(ctx, req.(*ChangeServiceRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Traffic_ServiceDesc is the grpc.ServiceDesc for Traffic service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -242,6 +320,14 @@ var Traffic_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Subscribers",
 			Handler:    _Traffic_Subscribers_Handler,
+		},
+		{
+			MethodName: "DescribeService",
+			Handler:    _Traffic_DescribeService_Handler,
+		},
+		{
+			MethodName: "ChangeService",
+			Handler:    _Traffic_ChangeService_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

@@ -1159,7 +1159,7 @@ class ChangeRoleRequest(_message.Message):
 
     @_builtins.property
     def remove_grants(self) -> _containers.RepeatedCompositeFieldContainer[Global___Grant]:
-        """Grants to remove. Each must be identical to a grant that was added."""
+        """Grants to remove. Each must have the namespace, kind, actions and names of a grant that the role has."""
 
     def __init__(
         self,

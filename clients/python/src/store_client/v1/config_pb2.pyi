@@ -960,6 +960,7 @@ class ConfigListRequest(_message.Message):
     DELETED_FIELD_NUMBER: _builtins.int
     REVISION_FIELD_NUMBER: _builtins.int
     WITH_CONTENT_FIELD_NUMBER: _builtins.int
+    READABLE_ONLY_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     group: _builtins.str
@@ -976,6 +977,8 @@ class ConfigListRequest(_message.Message):
     """
     with_content: _builtins.bool
     """Also returns the content. A page is then limited to a few MiB."""
+    readable_only: _builtins.bool
+    """Leaves out the entries that the caller may not read. A caller that may read none of the requested names is still denied."""
     @_builtins.property
     def read(self) -> _common_pb2.ReadOptions: ...
     @_builtins.property
@@ -999,10 +1002,11 @@ class ConfigListRequest(_message.Message):
         deleted: _builtins.bool = ...,
         revision: _builtins.int = ...,
         with_content: _builtins.bool = ...,
+        readable_only: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "after", b"after", "read", b"read"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "after", b"after", "deleted", b"deleted", "group", b"group", "labels", b"labels", "limit", b"limit", "name_prefix", b"name_prefix", "namespace", b"namespace", "read", b"read", "revision", b"revision", "with_content", b"with_content"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_after", b"_after", "after", b"after", "deleted", b"deleted", "group", b"group", "labels", b"labels", "limit", b"limit", "name_prefix", b"name_prefix", "namespace", b"namespace", "read", b"read", "readable_only", b"readable_only", "revision", b"revision", "with_content", b"with_content"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__after: _TypeAlias = _typing.Literal["after"]  # noqa: Y015
     _WhichOneofArgType__after: _TypeAlias = _typing.Literal["_after", b"_after"]  # noqa: Y015
@@ -1223,7 +1227,6 @@ class ConfigReferencesResponse(_message.Message):
     MORE_FIELD_NUMBER: _builtins.int
     PROBLEM_FIELD_NUMBER: _builtins.int
     NEEDS_APPROVAL_FIELD_NUMBER: _builtins.int
-    CANARY_APPROVED_FIELD_NUMBER: _builtins.int
     uses_withheld: _builtins.bool
     """Whether `uses` is empty because the entry is secret."""
     hidden_users: _builtins.int
@@ -1234,8 +1237,6 @@ class ConfigReferencesResponse(_message.Message):
     """Why the entry cannot be resolved; empty if it can, as far as the caller may know."""
     needs_approval: _builtins.bool
     """Whether an approval rule covers the entry, by its group or through a reference."""
-    canary_approved: _builtins.bool
-    """Whether the entry's canary version was approved, so that its promotion and a change of its rule need no approval."""
     @_builtins.property
     def header(self) -> _common_pb2.ResponseHeader: ...
     @_builtins.property
@@ -1257,11 +1258,10 @@ class ConfigReferencesResponse(_message.Message):
         more: _builtins.bool = ...,
         problem: _builtins.str = ...,
         needs_approval: _builtins.bool = ...,
-        canary_approved: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["canary_approved", b"canary_approved", "header", b"header", "hidden_users", b"hidden_users", "more", b"more", "needs_approval", b"needs_approval", "problem", b"problem", "used_by", b"used_by", "uses", b"uses", "uses_withheld", b"uses_withheld"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["header", b"header", "hidden_users", b"hidden_users", "more", b"more", "needs_approval", b"needs_approval", "problem", b"problem", "used_by", b"used_by", "uses", b"uses", "uses_withheld", b"uses_withheld"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -2992,6 +2992,51 @@ class ConfigDiffResponse(_message.Message):
 Global___ConfigDiffResponse: _TypeAlias = ConfigDiffResponse  # noqa: Y015
 
 @_typing.final
+class ConfigDetails(_message.Message):
+    """The labels and the description of an entry, as in ConfigEntry."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    @_typing.final
+    class LabelsEntry(_message.Message):
+        DESCRIPTOR: _descriptor.Descriptor
+
+        KEY_FIELD_NUMBER: _builtins.int
+        VALUE_FIELD_NUMBER: _builtins.int
+        key: _builtins.str
+        value: _builtins.str
+        def __init__(
+            self,
+            *,
+            key: _builtins.str = ...,
+            value: _builtins.str = ...,
+        ) -> None: ...
+        _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+        def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+        _ClearFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "value", b"value"]  # noqa: Y015
+        def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+        def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+    LABELS_FIELD_NUMBER: _builtins.int
+    DESCRIPTION_FIELD_NUMBER: _builtins.int
+    description: _builtins.str
+    @_builtins.property
+    def labels(self) -> _containers.ScalarMap[_builtins.str, _builtins.str]: ...
+    def __init__(
+        self,
+        *,
+        labels: _abc.Mapping[_builtins.str, _builtins.str] | None = ...,
+        description: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["description", b"description", "labels", b"labels"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfigDetails: _TypeAlias = ConfigDetails  # noqa: Y015
+
+@_typing.final
 class ConfigRollbackRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -3003,6 +3048,7 @@ class ConfigRollbackRequest(_message.Message):
     AUTHOR_FIELD_NUMBER: _builtins.int
     COMMENT_FIELD_NUMBER: _builtins.int
     KEEP_PROTECTION_FIELD_NUMBER: _builtins.int
+    DETAILS_FIELD_NUMBER: _builtins.int
     OVERRIDE_REASON_FIELD_NUMBER: _builtins.int
     ALLOW_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
@@ -3024,6 +3070,12 @@ class ConfigRollbackRequest(_message.Message):
     @_builtins.property
     def key(self) -> Global___ConfigKey: ...
     @_builtins.property
+    def details(self) -> Global___ConfigDetails:
+        """Replaces the labels and the description of that version. With the newest version, this edits them for a secret without
+        revealing it. A member below feature level 15 may ignore it.
+        """
+
+    @_builtins.property
     def allow(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """As in ConfigPublishRequest."""
 
@@ -3038,17 +3090,22 @@ class ConfigRollbackRequest(_message.Message):
         author: _builtins.str = ...,
         comment: _builtins.str = ...,
         keep_protection: _builtins.bool = ...,
+        details: Global___ConfigDetails | None = ...,
         override_reason: _builtins.str = ...,
         allow: _abc.Iterable[_builtins.str] | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "expected_version", b"expected_version", "key", b"key", "operation", b"operation"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_details", b"_details", "_expected_version", b"_expected_version", "_operation", b"_operation", "details", b"details", "expected_version", b"expected_version", "key", b"key", "operation", b"operation"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version", "_operation", b"_operation", "allow", b"allow", "author", b"author", "comment", b"comment", "expected_version", b"expected_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "to_version", b"to_version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_details", b"_details", "_expected_version", b"_expected_version", "_operation", b"_operation", "allow", b"allow", "author", b"author", "comment", b"comment", "details", b"details", "expected_version", b"expected_version", "keep_protection", b"keep_protection", "key", b"key", "namespace", b"namespace", "operation", b"operation", "override_reason", b"override_reason", "to_version", b"to_version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__details: _TypeAlias = _typing.Literal["details"]  # noqa: Y015
+    _WhichOneofArgType__details: _TypeAlias = _typing.Literal["_details", b"_details"]  # noqa: Y015
     _WhichOneofReturnType__expected_version: _TypeAlias = _typing.Literal["expected_version"]  # noqa: Y015
     _WhichOneofArgType__expected_version: _TypeAlias = _typing.Literal["_expected_version", b"_expected_version"]  # noqa: Y015
     _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
     _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
+    @_typing.overload
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__details) -> _WhichOneofReturnType__details | None: ...
     @_typing.overload
     def WhichOneof(self, oneof_group: _WhichOneofArgType__expected_version) -> _WhichOneofReturnType__expected_version | None: ...
     @_typing.overload
@@ -3408,10 +3465,13 @@ class ConfigListSchemasRequest(_message.Message):
     NAMESPACE_FIELD_NUMBER: _builtins.int
     READ_FIELD_NUMBER: _builtins.int
     GROUP_FIELD_NUMBER: _builtins.int
+    READABLE_ONLY_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     group: _builtins.str
     """Only this group; empty means all."""
+    readable_only: _builtins.bool
+    """Leaves out the schemas that the caller may not read. A caller that may read none of the requested names is still denied."""
     @_builtins.property
     def read(self) -> _common_pb2.ReadOptions: ...
     def __init__(
@@ -3420,10 +3480,11 @@ class ConfigListSchemasRequest(_message.Message):
         namespace: _builtins.str = ...,
         read: _common_pb2.ReadOptions | None = ...,
         group: _builtins.str = ...,
+        readable_only: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["group", b"group", "namespace", b"namespace", "read", b"read"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["group", b"group", "namespace", b"namespace", "read", b"read", "readable_only", b"readable_only"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -3791,10 +3852,13 @@ class ConfigListGraysRequest(_message.Message):
     NAMESPACE_FIELD_NUMBER: _builtins.int
     READ_FIELD_NUMBER: _builtins.int
     GROUP_FIELD_NUMBER: _builtins.int
+    READABLE_ONLY_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     group: _builtins.str
     """Only this group; empty means all."""
+    readable_only: _builtins.bool
+    """Leaves out the releases that the caller may not read. A caller that may read none of the requested names is still denied."""
     @_builtins.property
     def read(self) -> _common_pb2.ReadOptions: ...
     def __init__(
@@ -3803,10 +3867,11 @@ class ConfigListGraysRequest(_message.Message):
         namespace: _builtins.str = ...,
         read: _common_pb2.ReadOptions | None = ...,
         group: _builtins.str = ...,
+        readable_only: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["group", b"group", "namespace", b"namespace", "read", b"read"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["group", b"group", "namespace", b"namespace", "read", b"read", "readable_only", b"readable_only"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -1568,6 +1568,7 @@ class ListServicesRequest(_message.Message):
     AFTER_FIELD_NUMBER: _builtins.int
     LIMIT_FIELD_NUMBER: _builtins.int
     READABLE_ONLY_FIELD_NUMBER: _builtins.int
+    COPIES_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     prefix: _builtins.str
@@ -1578,6 +1579,8 @@ class ListServicesRequest(_message.Message):
     """Maximum number of services, 0 to 10,000; 0 means 10,000."""
     readable_only: _builtins.bool
     """Leaves out the services that the caller may not read, instead of denying the request."""
+    copies: _builtins.bool
+    """Lists the copies from other regions instead, sorted by name and region. A page has all copies of each of its services."""
     @_builtins.property
     def read(self) -> _common_pb2.ReadOptions:
         """Read consistency. If absent, SERIALIZABLE: the member responds from its in-memory view."""
@@ -1591,10 +1594,11 @@ class ListServicesRequest(_message.Message):
         after: _builtins.str = ...,
         limit: _builtins.int = ...,
         readable_only: _builtins.bool = ...,
+        copies: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "limit", b"limit", "namespace", b"namespace", "prefix", b"prefix", "read", b"read", "readable_only", b"readable_only"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "copies", b"copies", "limit", b"limit", "namespace", b"namespace", "prefix", b"prefix", "read", b"read", "readable_only", b"readable_only"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -1642,6 +1646,7 @@ class ServiceSummary(_message.Message):
     LAST_CHANGE_REVISION_FIELD_NUMBER: _builtins.int
     POLICY_FIELD_NUMBER: _builtins.int
     FAILOVER_FIELD_NUMBER: _builtins.int
+    FROM_REGION_FIELD_NUMBER: _builtins.int
     service: _builtins.str
     instances: _builtins.int
     passing: _builtins.int
@@ -1651,6 +1656,8 @@ class ServiceSummary(_message.Message):
     protected: _builtins.bool
     last_change_revision: _builtins.int
     """Revision of the last change to the service or its instances, including removals."""
+    from_region: _builtins.str
+    """Only in a list of copies: the region that it is copied from."""
     @_builtins.property
     def policy(self) -> Global___ServicePolicy:
         """The policy that was set; absent if none."""
@@ -1672,10 +1679,11 @@ class ServiceSummary(_message.Message):
         last_change_revision: _builtins.int = ...,
         policy: Global___ServicePolicy | None = ...,
         failover: Global___ServiceFailover | None = ...,
+        from_region: _builtins.str = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["failover", b"failover", "policy", b"policy"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["critical", b"critical", "draining", b"draining", "failover", b"failover", "instances", b"instances", "last_change_revision", b"last_change_revision", "passing", b"passing", "policy", b"policy", "protected", b"protected", "service", b"service", "warning", b"warning"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["critical", b"critical", "draining", b"draining", "failover", b"failover", "from_region", b"from_region", "instances", b"instances", "last_change_revision", b"last_change_revision", "passing", b"passing", "policy", b"policy", "protected", b"protected", "service", b"service", "warning", b"warning"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -5,8 +5,8 @@ The event service: a feed of what changed, for dashboards, notifications and peo
 a key, a service, a configuration entry, a lock or access control. It never contains a value, the content of an
 entry or a secret.
 
-Events are derived from the revision history, so they are available until that is compacted. A caller receives only
-the events of data that it may read.
+Events are derived from the revision history, so they are available until that is compacted. The operators' changes
+(see ChangeEvent.retained) are kept for the setting events.retention. A caller receives only the events of data that it may read.
 """
 
 from collections import abc as _abc
@@ -44,13 +44,17 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     EVENT_KIND_HEALTH: _EventKind.ValueType  # 3
     """The status of a health check or of the heartbeat of an instance."""
     EVENT_KIND_CONFIG: _EventKind.ValueType  # 4
-    """A configuration entry, a schema, a retention policy or a change request."""
+    """A configuration entry, a schema, a retention policy, an approval rule or a change request."""
     EVENT_KIND_TRAFFIC: _EventKind.ValueType  # 5
     """A traffic policy."""
     EVENT_KIND_LOCK: _EventKind.ValueType  # 6
     """A lock, semaphore, election, barrier or latch."""
     EVENT_KIND_ACCESS: _EventKind.ValueType  # 7
     """A user, a role, a token, a quota or the enforcement mode. These events are in the namespace "default"."""
+    EVENT_KIND_REGION: _EventKind.ValueType  # 8
+    """A link, an import, the home of a group, or the evacuation of this region. It needs READ on CLUSTER. Links and
+    evacuations are in the namespace "default".
+    """
 
 class EventKind(_EventKind, metaclass=_EventKindEnumTypeWrapper):
     """What an event is about."""
@@ -63,13 +67,17 @@ EVENT_KIND_SERVICE: EventKind.ValueType  # 2
 EVENT_KIND_HEALTH: EventKind.ValueType  # 3
 """The status of a health check or of the heartbeat of an instance."""
 EVENT_KIND_CONFIG: EventKind.ValueType  # 4
-"""A configuration entry, a schema, a retention policy or a change request."""
+"""A configuration entry, a schema, a retention policy, an approval rule or a change request."""
 EVENT_KIND_TRAFFIC: EventKind.ValueType  # 5
 """A traffic policy."""
 EVENT_KIND_LOCK: EventKind.ValueType  # 6
 """A lock, semaphore, election, barrier or latch."""
 EVENT_KIND_ACCESS: EventKind.ValueType  # 7
 """A user, a role, a token, a quota or the enforcement mode. These events are in the namespace "default"."""
+EVENT_KIND_REGION: EventKind.ValueType  # 8
+"""A link, an import, the home of a group, or the evacuation of this region. It needs READ on CLUSTER. Links and
+evacuations are in the namespace "default".
+"""
 Global___EventKind: _TypeAlias = EventKind  # noqa: Y015
 
 class _EventAction:
@@ -103,6 +111,8 @@ class _EventActionEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventActi
     EVENT_ACTION_APPROVED: _EventAction.ValueType  # 15
     EVENT_ACTION_REJECTED: _EventAction.ValueType  # 16
     EVENT_ACTION_WITHDRAWN: _EventAction.ValueType  # 17
+    EVENT_ACTION_CANARY_REJECTED: _EventAction.ValueType  # 18
+    """A subscriber has rejected a canary version, and the release continues."""
 
 class EventAction(_EventAction, metaclass=_EventActionEnumTypeWrapper):
     """What happened."""
@@ -132,11 +142,13 @@ EVENT_ACTION_SUBMITTED: EventAction.ValueType  # 14
 EVENT_ACTION_APPROVED: EventAction.ValueType  # 15
 EVENT_ACTION_REJECTED: EventAction.ValueType  # 16
 EVENT_ACTION_WITHDRAWN: EventAction.ValueType  # 17
+EVENT_ACTION_CANARY_REJECTED: EventAction.ValueType  # 18
+"""A subscriber has rejected a canary version, and the release continues."""
 Global___EventAction: _TypeAlias = EventAction  # noqa: Y015
 
 @_typing.final
 class ChangeEvent(_message.Message):
-    """One change."""
+    """One change. This is also a stored format: fields may only be added."""
 
     DESCRIPTOR: _descriptor.Descriptor
 
@@ -320,6 +332,9 @@ class ChangeEvent(_message.Message):
     NAME_FIELD_NUMBER: _builtins.int
     PRINCIPAL_FIELD_NUMBER: _builtins.int
     PART_FIELD_NUMBER: _builtins.int
+    SUMMARY_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
+    RETAINED_FIELD_NUMBER: _builtins.int
     KEY_FIELD_NUMBER: _builtins.int
     INSTANCE_FIELD_NUMBER: _builtins.int
     CONFIG_FIELD_NUMBER: _builtins.int
@@ -333,16 +348,25 @@ class ChangeEvent(_message.Message):
     action: Global___EventAction.ValueType
     name: _builtins.str
     """The key (with U+FFFD for bytes that are not UTF-8), the service, GROUP/NAME of a configuration entry, the service of
-    a traffic policy, the lock, the user, the role, the token, or the namespace of a quota.
+    a traffic policy, the lock, the user, the role, the token, the namespace of a quota, another region, or a group that has moved.
     """
     principal: _builtins.str
     """The principal that made the change, or a job such as `system:lease`; empty means "anonymous". For a write that a
     change request has released, it is the requester.
     """
     part: _builtins.str
-    """Which part of the named thing changed; empty for the thing itself. SERVICE: "instance" or "policy". CONFIG: "schema"
-    or "retention", where the name GROUP/ means the whole group. LOCK: "barrier" or "latch". ACCESS: "user", "role",
+    """Which part of the named thing changed; empty for the thing itself. SERVICE: "instance" or "policy". CONFIG: "schema",
+    "retention" or "rule", where the name GROUP/ means the whole group. REGION: "link", "import", "home" or "evacuation".
+    LOCK: "barrier" or "latch". ACCESS: "user", "role",
     "token", "quota" or "mode". A change request is CONFIG with the part "request", and has the name of its first target.
+    """
+    summary: _builtins.str
+    """What happened, for people, such as "Instance pay-1 is draining". The wording can change."""
+    reason: _builtins.str
+    """Why it happened: the comment of a change, the cause of a failover, or the output of a failing check. It can be empty."""
+    retained: _builtins.bool
+    """It is an operator's change, which outlasts the history: any event of CONFIG, TRAFFIC, ACCESS or REGION, a service's
+    policy, failover or deletion, or an operator's drain or weight.
     """
     @_builtins.property
     def key(self) -> Global___ChangeEvent.KeyDetails:
@@ -375,6 +399,9 @@ class ChangeEvent(_message.Message):
         name: _builtins.str = ...,
         principal: _builtins.str = ...,
         part: _builtins.str = ...,
+        summary: _builtins.str = ...,
+        reason: _builtins.str = ...,
+        retained: _builtins.bool = ...,
         key: Global___ChangeEvent.KeyDetails | None = ...,
         instance: Global___ChangeEvent.InstanceDetails | None = ...,
         config: Global___ChangeEvent.ConfigDetails | None = ...,
@@ -383,7 +410,7 @@ class ChangeEvent(_message.Message):
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["access", b"access", "config", b"config", "details", b"details", "instance", b"instance", "key", b"key", "lock", b"lock"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["access", b"access", "action", b"action", "at_ms", b"at_ms", "config", b"config", "details", b"details", "instance", b"instance", "key", b"key", "kind", b"kind", "lock", b"lock", "name", b"name", "namespace", b"namespace", "part", b"part", "principal", b"principal", "revision", b"revision"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["access", b"access", "action", b"action", "at_ms", b"at_ms", "config", b"config", "details", b"details", "instance", b"instance", "key", b"key", "kind", b"kind", "lock", b"lock", "name", b"name", "namespace", b"namespace", "part", b"part", "principal", b"principal", "reason", b"reason", "retained", b"retained", "revision", b"revision", "summary", b"summary"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType_details: _TypeAlias = _typing.Literal["key", "instance", "config", "lock", "access"]  # noqa: Y015
     _WhichOneofArgType_details: _TypeAlias = _typing.Literal["details", b"details"]  # noqa: Y015
@@ -400,10 +427,21 @@ class EventFilter(_message.Message):
     KINDS_FIELD_NUMBER: _builtins.int
     NAME_CONTAINS_FIELD_NUMBER: _builtins.int
     ALL_NAMESPACES_FIELD_NUMBER: _builtins.int
+    RETAINED_ONLY_FIELD_NUMBER: _builtins.int
+    PRINCIPAL_CONTAINS_FIELD_NUMBER: _builtins.int
+    SINCE_MS_FIELD_NUMBER: _builtins.int
+    UNTIL_MS_FIELD_NUMBER: _builtins.int
     name_contains: _builtins.str
     """Only events whose name contains this text, ignoring case. At most 4096 characters."""
     all_namespaces: _builtins.bool
     """Selects the events of all namespaces. The request must then name no namespace."""
+    retained_only: _builtins.bool
+    """Only the operators' changes; see ChangeEvent.retained."""
+    principal_contains: _builtins.str
+    """Only events whose principal, author or approver contains this text, ignoring case. At most 4096 characters."""
+    since_ms: _builtins.int
+    """Only events at or after, and before, these times, in ms since 1970; 0 means no bound."""
+    until_ms: _builtins.int
     @_builtins.property
     def kinds(self) -> _containers.RepeatedScalarFieldContainer[Global___EventKind.ValueType]:
         """Empty means all kinds."""
@@ -414,10 +452,14 @@ class EventFilter(_message.Message):
         kinds: _abc.Iterable[Global___EventKind.ValueType] | None = ...,
         name_contains: _builtins.str = ...,
         all_namespaces: _builtins.bool = ...,
+        retained_only: _builtins.bool = ...,
+        principal_contains: _builtins.str = ...,
+        since_ms: _builtins.int = ...,
+        until_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_namespaces", b"all_namespaces", "kinds", b"kinds", "name_contains", b"name_contains"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["all_namespaces", b"all_namespaces", "kinds", b"kinds", "name_contains", b"name_contains", "principal_contains", b"principal_contains", "retained_only", b"retained_only", "since_ms", b"since_ms", "until_ms", b"until_ms"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -431,14 +473,22 @@ class ListEventsRequest(_message.Message):
     FILTER_FIELD_NUMBER: _builtins.int
     LIMIT_FIELD_NUMBER: _builtins.int
     BEFORE_REVISION_FIELD_NUMBER: _builtins.int
+    SKIP_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     limit: _builtins.int
     """The maximum number of events, 1 to 500; 0 means 50."""
     before_revision: _builtins.int
     """Only events of earlier revisions; 0 starts at the current revision."""
+    skip: _builtins.int
+    """Leaves out this many events of the revision directly before `before_revision`; see ListEventsResponse.truncated."""
     @_builtins.property
     def filter(self) -> Global___EventFilter: ...
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions:
+        """Read consistency. If absent, SERIALIZABLE."""
+
     def __init__(
         self,
         *,
@@ -446,10 +496,12 @@ class ListEventsRequest(_message.Message):
         filter: Global___EventFilter | None = ...,
         limit: _builtins.int = ...,
         before_revision: _builtins.int = ...,
+        skip: _builtins.int = ...,
+        read: _common_pb2.ReadOptions | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["filter", b"filter"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["filter", b"filter", "read", b"read"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["before_revision", b"before_revision", "filter", b"filter", "limit", b"limit", "namespace", b"namespace"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["before_revision", b"before_revision", "filter", b"filter", "limit", b"limit", "namespace", b"namespace", "read", b"read", "skip", b"skip"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
@@ -463,12 +515,16 @@ class ListEventsResponse(_message.Message):
     EVENTS_FIELD_NUMBER: _builtins.int
     NEXT_BEFORE_REVISION_FIELD_NUMBER: _builtins.int
     TRUNCATED_FIELD_NUMBER: _builtins.int
+    DROPPED_UNTIL_MS_FIELD_NUMBER: _builtins.int
     next_before_revision: _builtins.int
-    """The `before_revision` of the next page; 0 if the history has no older revisions."""
+    """The `before_revision` of the next page; 0 if there are no older events."""
     truncated: _builtins.bool
-    """The oldest revision in this response is too large for one page, and its other events were left out. Watch returns
-    all of them.
+    """The oldest revision in this response is too large for one page. For its other events, set `before_revision` to that
+    revision plus one, and `skip` to the number of its events that you have. If such a page is truncated and empty, the
+    revision exceeds the limits of a call, and only Watch returns all of it.
     """
+    dropped_until_ms: _builtins.int
+    """If not 0, the search has passed operators' changes that were deleted for lack of room, the last of them at this time."""
     @_builtins.property
     def header(self) -> _common_pb2.ResponseHeader: ...
     @_builtins.property
@@ -484,10 +540,11 @@ class ListEventsResponse(_message.Message):
         events: _abc.Iterable[Global___ChangeEvent] | None = ...,
         next_before_revision: _builtins.int = ...,
         truncated: _builtins.bool = ...,
+        dropped_until_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["events", b"events", "header", b"header", "next_before_revision", b"next_before_revision", "truncated", b"truncated"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["dropped_until_ms", b"dropped_until_ms", "events", b"events", "header", b"header", "next_before_revision", b"next_before_revision", "truncated", b"truncated"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

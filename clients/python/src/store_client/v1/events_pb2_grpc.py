@@ -50,8 +50,7 @@ class EventsServicer:
     """Missing associated documentation comment in .proto file."""
 
     def List(self, request, context):
-        """Returns the most recent events, newest first, from the local state of the member. To continue with live events,
-        watch from the revision in the header plus one.
+        """Returns the most recent events, newest first. To continue with live events, watch from the revision in the header plus one.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')

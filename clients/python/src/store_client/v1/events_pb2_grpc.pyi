@@ -5,8 +5,8 @@ The event service: a feed of what changed, for dashboards, notifications and peo
 a key, a service, a configuration entry, a lock or access control. It never contains a value, the content of an
 entry or a secret.
 
-Events are derived from the revision history, so they are available until that is compacted. A caller receives only
-the events of data that it may read.
+Events are derived from the revision history, so they are available until that is compacted. The operators' changes
+(see ChangeEvent.retained) are kept for the setting events.retention. A caller receives only the events of data that it may read.
 """
 
 from collections import abc as _abc
@@ -38,9 +38,7 @@ class EventsStub:
     @_typing.overload
     def __new__(cls, channel: _aio.Channel) -> EventsAsyncStub: ...
     List: _grpc.UnaryUnaryMultiCallable[_events_pb2.ListEventsRequest, _events_pb2.ListEventsResponse]
-    """Returns the most recent events, newest first, from the local state of the member. To continue with live events,
-    watch from the revision in the header plus one.
-    """
+    """Returns the most recent events, newest first. To continue with live events, watch from the revision in the header plus one."""
     Watch: _grpc.UnaryStreamMultiCallable[_events_pb2.WatchEventsRequest, _events_pb2.WatchEventsResponse]
     """Streams events in revision order and without gaps. A slow reader uses bounded memory and misses nothing. Fails with
     OUT_OF_RANGE/COMPACTED if events that it has to send have been compacted.
@@ -50,9 +48,7 @@ class EventsStub:
 class EventsAsyncStub(EventsStub):
     def __init__(self, channel: _aio.Channel) -> None: ...
     List: _aio.UnaryUnaryMultiCallable[_events_pb2.ListEventsRequest, _events_pb2.ListEventsResponse]  # type: ignore[assignment]
-    """Returns the most recent events, newest first, from the local state of the member. To continue with live events,
-    watch from the revision in the header plus one.
-    """
+    """Returns the most recent events, newest first. To continue with live events, watch from the revision in the header plus one."""
     Watch: _aio.UnaryStreamMultiCallable[_events_pb2.WatchEventsRequest, _events_pb2.WatchEventsResponse]  # type: ignore[assignment]
     """Streams events in revision order and without gaps. A slow reader uses bounded memory and misses nothing. Fails with
     OUT_OF_RANGE/COMPACTED if events that it has to send have been compacted.
@@ -65,9 +61,7 @@ class EventsServicer(metaclass=_abc_1.ABCMeta):
         request: _events_pb2.ListEventsRequest,
         context: _ServicerContext,
     ) -> _typing.Union[_events_pb2.ListEventsResponse, _abc.Awaitable[_events_pb2.ListEventsResponse]]:
-        """Returns the most recent events, newest first, from the local state of the member. To continue with live events,
-        watch from the revision in the header plus one.
-        """
+        """Returns the most recent events, newest first. To continue with live events, watch from the revision in the header plus one."""
 
     @_abc_1.abstractmethod
     def Watch(

@@ -695,6 +695,7 @@ class GatewayExplainResponse(_message.Message):
     MAX_REQUEST_SIZE_FIELD_NUMBER: _builtins.int
     IDLE_TIMEOUT_MS_FIELD_NUMBER: _builtins.int
     NOTES_FIELD_NUMBER: _builtins.int
+    TARGETS_FIELD_NUMBER: _builtins.int
     version: _builtins.int
     """Version of the gateway; 0 if `content` was given."""
     host: _builtins.str
@@ -738,6 +739,10 @@ class GatewayExplainResponse(_message.Message):
     def notes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
         """Human-readable notes, for example about a target without instances."""
 
+    @_builtins.property
+    def targets(self) -> _containers.RepeatedCompositeFieldContainer[_traffic_pb2.TargetSize]:
+        """If no request is explained: the targets of all routes."""
+
     def __init__(
         self,
         *,
@@ -759,10 +764,11 @@ class GatewayExplainResponse(_message.Message):
         max_request_size: _builtins.int = ...,
         idle_timeout_ms: _builtins.int = ...,
         notes: _abc.Iterable[_builtins.str] | None = ...,
+        targets: _abc.Iterable[_traffic_pb2.TargetSize] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["cors", b"cors", "header", b"header", "listener", b"listener", "rules", b"rules"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["certificate", b"certificate", "cors", b"cors", "destinations", b"destinations", "forwarded_path", b"forwarded_path", "header", b"header", "host", b"host", "idle_timeout_ms", b"idle_timeout_ms", "jwt", b"jwt", "listener", b"listener", "max_request_size", b"max_request_size", "notes", b"notes", "rate_limits", b"rate_limits", "route", b"route", "rules", b"rules", "status", b"status", "steps", b"steps", "target_namespace", b"target_namespace", "version", b"version"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["certificate", b"certificate", "cors", b"cors", "destinations", b"destinations", "forwarded_path", b"forwarded_path", "header", b"header", "host", b"host", "idle_timeout_ms", b"idle_timeout_ms", "jwt", b"jwt", "listener", b"listener", "max_request_size", b"max_request_size", "notes", b"notes", "rate_limits", b"rate_limits", "route", b"route", "rules", b"rules", "status", b"status", "steps", b"steps", "target_namespace", b"target_namespace", "targets", b"targets", "version", b"version"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -25,7 +25,7 @@ _sym_db = _symbol_database.Default()
 from store_client.v1 import common_pb2 as store_dot_v1_dot_common__pb2
 
 
-DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x14store/v1/lease.proto\x12\x08store.v1\x1a\x15store/v1/common.proto\"\x85\x01\n\x11LeaseGrantRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12\x0e\n\x06ttl_ms\x18\x03 \x01(\x03\x12\x10\n\x08lease_id\x18\x04 \x01(\x03\x42\x0c\n\n_operation\"`\n\x12LeaseGrantResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x10\n\x08lease_id\x18\x02 \x01(\x03\x12\x0e\n\x06ttl_ms\x18\x03 \x01(\x03\"v\n\x12LeaseRevokeRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12\x10\n\x08lease_id\x18\x03 \x01(\x03\x42\x0c\n\n_operation\"P\n\x13LeaseRevokeResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0f\n\x07\x64\x65leted\x18\x02 \x01(\x03\"=\n\x15LeaseKeepAliveRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x11\n\tlease_ids\x18\x02 \x03(\x03\"s\n\x16LeaseKeepAliveResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12/\n\x07results\x18\x02 \x03(\x0b\x32\x1e.store.v1.LeaseKeepAliveResult\"H\n\x14LeaseKeepAliveResult\x12\x10\n\x08lease_id\x18\x01 \x01(\x03\x12\x0e\n\x06ttl_ms\x18\x02 \x01(\x03\x12\x0e\n\x06\x64\x65nied\x18\x03 \x01(\x08\"K\n\x16LeaseTimeToLiveRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x10\n\x08lease_id\x18\x02 \x01(\x03\x12\x0c\n\x04keys\x18\x03 \x01(\x08\"\xbc\x01\n\x17LeaseTimeToLiveResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x10\n\x08lease_id\x18\x02 \x01(\x03\x12\x16\n\x0egranted_ttl_ms\x18\x03 \x01(\x03\x12\x14\n\x0cremaining_ms\x18\x04 \x01(\x03\x12\x0c\n\x04keys\x18\x05 \x03(\x0c\x12\x15\n\rgranted_at_ms\x18\x06 \x01(\x03\x12\x12\n\nmay_revoke\x18\x07 \x01(\x08\"q\n\x10LeaseListRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\x12\x16\n\x0e\x61\x66ter_lease_id\x18\x03 \x01(\x03\x12\r\n\x05limit\x18\x04 \x01(\x05\"p\n\x11LeaseListResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12#\n\x06leases\x18\x02 \x03(\x0b\x32\x13.store.v1.LeaseInfo\x12\x0c\n\x04more\x18\x03 \x01(\x08\"L\n\tLeaseInfo\x12\x10\n\x08lease_id\x18\x01 \x01(\x03\x12\x16\n\x0egranted_ttl_ms\x18\x02 \x01(\x03\x12\x15\n\rattached_keys\x18\x03 \x01(\x03\x32\xfa\x02\n\x05Lease\x12\x42\n\x05Grant\x12\x1b.store.v1.LeaseGrantRequest\x1a\x1c.store.v1.LeaseGrantResponse\x12\x45\n\x06Revoke\x12\x1c.store.v1.LeaseRevokeRequest\x1a\x1d.store.v1.LeaseRevokeResponse\x12R\n\tKeepAlive\x12\x1f.store.v1.LeaseKeepAliveRequest\x1a .store.v1.LeaseKeepAliveResponse(\x01\x30\x01\x12Q\n\nTimeToLive\x12 .store.v1.LeaseTimeToLiveRequest\x1a!.store.v1.LeaseTimeToLiveResponse\x12?\n\x04List\x12\x1a.store.v1.LeaseListRequest\x1a\x1b.store.v1.LeaseListResponseB\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
+DESCRIPTOR = _descriptor_pool.Default().AddSerializedFile(b'\n\x14store/v1/lease.proto\x12\x08store.v1\x1a\x15store/v1/common.proto\"\x85\x01\n\x11LeaseGrantRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12\x0e\n\x06ttl_ms\x18\x03 \x01(\x03\x12\x10\n\x08lease_id\x18\x04 \x01(\x03\x42\x0c\n\n_operation\"`\n\x12LeaseGrantResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x10\n\x08lease_id\x18\x02 \x01(\x03\x12\x0e\n\x06ttl_ms\x18\x03 \x01(\x03\"\x8f\x01\n\x12LeaseRevokeRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12-\n\toperation\x18\x02 \x01(\x0b\x32\x15.store.v1.OperationIdH\x00\x88\x01\x01\x12\x10\n\x08lease_id\x18\x03 \x01(\x03\x12\x17\n\x0f\x65xpected_digest\x18\x04 \x01(\x0c\x42\x0c\n\n_operation\"@\n\x19LeasePreviewRevokeRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x10\n\x08lease_id\x18\x02 \x01(\x03\"\x87\x01\n\x1aLeasePreviewRevokeResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12/\n\x0b\x61ttachments\x18\x02 \x03(\x0b\x32\x1a.store.v1.LeaseAttachments\x12\x0e\n\x06\x64igest\x18\x03 \x01(\x0c\"\xd9\x01\n\x10LeaseAttachments\x12-\n\x04kind\x18\x01 \x01(\x0e\x32\x1f.store.v1.LeaseAttachments.Kind\x12\r\n\x05\x63ount\x18\x02 \x01(\x03\x12\r\n\x05names\x18\x03 \x03(\x0c\"x\n\x04Kind\x12\x14\n\x10KIND_UNSPECIFIED\x10\x00\x12\x0c\n\x08KIND_KEY\x10\x01\x12\x11\n\rKIND_INSTANCE\x10\x02\x12\r\n\tKIND_LOCK\x10\x03\x12\x0e\n\nKIND_ZNODE\x10\x04\x12\x1a\n\x16KIND_ZOOKEEPER_SESSION\x10\x05\"P\n\x13LeaseRevokeResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x0f\n\x07\x64\x65leted\x18\x02 \x01(\x03\"=\n\x15LeaseKeepAliveRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x11\n\tlease_ids\x18\x02 \x03(\x03\"s\n\x16LeaseKeepAliveResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12/\n\x07results\x18\x02 \x03(\x0b\x32\x1e.store.v1.LeaseKeepAliveResult\"H\n\x14LeaseKeepAliveResult\x12\x10\n\x08lease_id\x18\x01 \x01(\x03\x12\x0e\n\x06ttl_ms\x18\x02 \x01(\x03\x12\x0e\n\x06\x64\x65nied\x18\x03 \x01(\x08\"K\n\x16LeaseTimeToLiveRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12\x10\n\x08lease_id\x18\x02 \x01(\x03\x12\x0c\n\x04keys\x18\x03 \x01(\x08\"\xbc\x01\n\x17LeaseTimeToLiveResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12\x10\n\x08lease_id\x18\x02 \x01(\x03\x12\x16\n\x0egranted_ttl_ms\x18\x03 \x01(\x03\x12\x14\n\x0cremaining_ms\x18\x04 \x01(\x03\x12\x0c\n\x04keys\x18\x05 \x03(\x0c\x12\x15\n\rgranted_at_ms\x18\x06 \x01(\x03\x12\x12\n\nmay_revoke\x18\x07 \x01(\x08\"q\n\x10LeaseListRequest\x12\x11\n\tnamespace\x18\x01 \x01(\t\x12#\n\x04read\x18\x02 \x01(\x0b\x32\x15.store.v1.ReadOptions\x12\x16\n\x0e\x61\x66ter_lease_id\x18\x03 \x01(\x03\x12\r\n\x05limit\x18\x04 \x01(\x05\"p\n\x11LeaseListResponse\x12(\n\x06header\x18\x01 \x01(\x0b\x32\x18.store.v1.ResponseHeader\x12#\n\x06leases\x18\x02 \x03(\x0b\x32\x13.store.v1.LeaseInfo\x12\x0c\n\x04more\x18\x03 \x01(\x08\"L\n\tLeaseInfo\x12\x10\n\x08lease_id\x18\x01 \x01(\x03\x12\x16\n\x0egranted_ttl_ms\x18\x02 \x01(\x03\x12\x15\n\rattached_keys\x18\x03 \x01(\x03\x32\xd6\x03\n\x05Lease\x12\x42\n\x05Grant\x12\x1b.store.v1.LeaseGrantRequest\x1a\x1c.store.v1.LeaseGrantResponse\x12\x45\n\x06Revoke\x12\x1c.store.v1.LeaseRevokeRequest\x1a\x1d.store.v1.LeaseRevokeResponse\x12Z\n\rPreviewRevoke\x12#.store.v1.LeasePreviewRevokeRequest\x1a$.store.v1.LeasePreviewRevokeResponse\x12R\n\tKeepAlive\x12\x1f.store.v1.LeaseKeepAliveRequest\x1a .store.v1.LeaseKeepAliveResponse(\x01\x30\x01\x12Q\n\nTimeToLive\x12 .store.v1.LeaseTimeToLiveRequest\x1a!.store.v1.LeaseTimeToLiveResponse\x12?\n\x04List\x12\x1a.store.v1.LeaseListRequest\x1a\x1b.store.v1.LeaseListResponseB\x14\n\x10\x64\x65v.store.api.v1P\x01\x62\x06proto3')
 
 _globals = globals()
 _builder.BuildMessageAndEnumDescriptors(DESCRIPTOR, _globals)
@@ -37,26 +37,34 @@ if not _descriptor._USE_C_DESCRIPTORS:
   _globals['_LEASEGRANTREQUEST']._serialized_end=191
   _globals['_LEASEGRANTRESPONSE']._serialized_start=193
   _globals['_LEASEGRANTRESPONSE']._serialized_end=289
-  _globals['_LEASEREVOKEREQUEST']._serialized_start=291
-  _globals['_LEASEREVOKEREQUEST']._serialized_end=409
-  _globals['_LEASEREVOKERESPONSE']._serialized_start=411
-  _globals['_LEASEREVOKERESPONSE']._serialized_end=491
-  _globals['_LEASEKEEPALIVEREQUEST']._serialized_start=493
-  _globals['_LEASEKEEPALIVEREQUEST']._serialized_end=554
-  _globals['_LEASEKEEPALIVERESPONSE']._serialized_start=556
-  _globals['_LEASEKEEPALIVERESPONSE']._serialized_end=671
-  _globals['_LEASEKEEPALIVERESULT']._serialized_start=673
-  _globals['_LEASEKEEPALIVERESULT']._serialized_end=745
-  _globals['_LEASETIMETOLIVEREQUEST']._serialized_start=747
-  _globals['_LEASETIMETOLIVEREQUEST']._serialized_end=822
-  _globals['_LEASETIMETOLIVERESPONSE']._serialized_start=825
-  _globals['_LEASETIMETOLIVERESPONSE']._serialized_end=1013
-  _globals['_LEASELISTREQUEST']._serialized_start=1015
-  _globals['_LEASELISTREQUEST']._serialized_end=1128
-  _globals['_LEASELISTRESPONSE']._serialized_start=1130
-  _globals['_LEASELISTRESPONSE']._serialized_end=1242
-  _globals['_LEASEINFO']._serialized_start=1244
-  _globals['_LEASEINFO']._serialized_end=1320
-  _globals['_LEASE']._serialized_start=1323
-  _globals['_LEASE']._serialized_end=1701
+  _globals['_LEASEREVOKEREQUEST']._serialized_start=292
+  _globals['_LEASEREVOKEREQUEST']._serialized_end=435
+  _globals['_LEASEPREVIEWREVOKEREQUEST']._serialized_start=437
+  _globals['_LEASEPREVIEWREVOKEREQUEST']._serialized_end=501
+  _globals['_LEASEPREVIEWREVOKERESPONSE']._serialized_start=504
+  _globals['_LEASEPREVIEWREVOKERESPONSE']._serialized_end=639
+  _globals['_LEASEATTACHMENTS']._serialized_start=642
+  _globals['_LEASEATTACHMENTS']._serialized_end=859
+  _globals['_LEASEATTACHMENTS_KIND']._serialized_start=739
+  _globals['_LEASEATTACHMENTS_KIND']._serialized_end=859
+  _globals['_LEASEREVOKERESPONSE']._serialized_start=861
+  _globals['_LEASEREVOKERESPONSE']._serialized_end=941
+  _globals['_LEASEKEEPALIVEREQUEST']._serialized_start=943
+  _globals['_LEASEKEEPALIVEREQUEST']._serialized_end=1004
+  _globals['_LEASEKEEPALIVERESPONSE']._serialized_start=1006
+  _globals['_LEASEKEEPALIVERESPONSE']._serialized_end=1121
+  _globals['_LEASEKEEPALIVERESULT']._serialized_start=1123
+  _globals['_LEASEKEEPALIVERESULT']._serialized_end=1195
+  _globals['_LEASETIMETOLIVEREQUEST']._serialized_start=1197
+  _globals['_LEASETIMETOLIVEREQUEST']._serialized_end=1272
+  _globals['_LEASETIMETOLIVERESPONSE']._serialized_start=1275
+  _globals['_LEASETIMETOLIVERESPONSE']._serialized_end=1463
+  _globals['_LEASELISTREQUEST']._serialized_start=1465
+  _globals['_LEASELISTREQUEST']._serialized_end=1578
+  _globals['_LEASELISTRESPONSE']._serialized_start=1580
+  _globals['_LEASELISTRESPONSE']._serialized_end=1692
+  _globals['_LEASEINFO']._serialized_start=1694
+  _globals['_LEASEINFO']._serialized_end=1770
+  _globals['_LEASE']._serialized_start=1773
+  _globals['_LEASE']._serialized_end=2243
 # @@protoc_insertion_point(module_scope)

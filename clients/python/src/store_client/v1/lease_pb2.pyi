@@ -16,6 +16,7 @@ from collections import abc as _abc
 from google.protobuf import descriptor as _descriptor
 from google.protobuf import message as _message
 from google.protobuf.internal import containers as _containers
+from google.protobuf.internal import enum_type_wrapper as _enum_type_wrapper
 from store_client.v1 import common_pb2 as _common_pb2
 import builtins as _builtins
 import sys
@@ -98,10 +99,15 @@ class LeaseRevokeRequest(_message.Message):
     NAMESPACE_FIELD_NUMBER: _builtins.int
     OPERATION_FIELD_NUMBER: _builtins.int
     LEASE_ID_FIELD_NUMBER: _builtins.int
+    EXPECTED_DIGEST_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace of the lease; empty means "default"."""
     lease_id: _builtins.int
     """NOT_FOUND/LEASE_NOT_FOUND if there is no such lease in the namespace."""
+    expected_digest: _builtins.bytes
+    """The `digest` of a preview. If it is set, and something was attached or detached since, the call fails with
+    ABORTED/VERSION_CONFLICT. A cluster below feature level 15 ignores it.
+    """
     @_builtins.property
     def operation(self) -> _common_pb2.OperationId:
         """Optional idempotency key that makes retries safe."""
@@ -112,16 +118,133 @@ class LeaseRevokeRequest(_message.Message):
         namespace: _builtins.str = ...,
         operation: _common_pb2.OperationId | None = ...,
         lease_id: _builtins.int = ...,
+        expected_digest: _builtins.bytes = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "operation", b"operation"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "lease_id", b"lease_id", "namespace", b"namespace", "operation", b"operation"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_operation", b"_operation", "expected_digest", b"expected_digest", "lease_id", b"lease_id", "namespace", b"namespace", "operation", b"operation"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     _WhichOneofReturnType__operation: _TypeAlias = _typing.Literal["operation"]  # noqa: Y015
     _WhichOneofArgType__operation: _TypeAlias = _typing.Literal["_operation", b"_operation"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType__operation) -> _WhichOneofReturnType__operation | None: ...
 
 Global___LeaseRevokeRequest: _TypeAlias = LeaseRevokeRequest  # noqa: Y015
+
+@_typing.final
+class LeasePreviewRevokeRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    LEASE_ID_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    """Namespace of the lease; empty means "default"."""
+    lease_id: _builtins.int
+    def __init__(
+        self,
+        *,
+        namespace: _builtins.str = ...,
+        lease_id: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["lease_id", b"lease_id", "namespace", b"namespace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LeasePreviewRevokeRequest: _TypeAlias = LeasePreviewRevokeRequest  # noqa: Y015
+
+@_typing.final
+class LeasePreviewRevokeResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: _builtins.int
+    ATTACHMENTS_FIELD_NUMBER: _builtins.int
+    DIGEST_FIELD_NUMBER: _builtins.int
+    digest: _builtins.bytes
+    """Identifies all that is attached, but not its values."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def attachments(self) -> _containers.RepeatedCompositeFieldContainer[Global___LeaseAttachments]:
+        """One item for each kind that the lease holds."""
+
+    def __init__(
+        self,
+        *,
+        header: _common_pb2.ResponseHeader | None = ...,
+        attachments: _abc.Iterable[Global___LeaseAttachments] | None = ...,
+        digest: _builtins.bytes = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["attachments", b"attachments", "digest", b"digest", "header", b"header"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LeasePreviewRevokeResponse: _TypeAlias = LeasePreviewRevokeResponse  # noqa: Y015
+
+@_typing.final
+class LeaseAttachments(_message.Message):
+    """The items of one kind that end with a lease."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    class _Kind:
+        ValueType = _typing.NewType("ValueType", _builtins.int)
+        V: _TypeAlias = ValueType  # noqa: Y015
+
+    class _KindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[LeaseAttachments._Kind.ValueType], _builtins.type):
+        DESCRIPTOR: _descriptor.EnumDescriptor
+        KIND_UNSPECIFIED: LeaseAttachments._Kind.ValueType  # 0
+        """Items that the caller may not see. They have no names."""
+        KIND_KEY: LeaseAttachments._Kind.ValueType  # 1
+        KIND_INSTANCE: LeaseAttachments._Kind.ValueType  # 2
+        """The registrations or heartbeats of instances, named SERVICE/ID."""
+        KIND_LOCK: LeaseAttachments._Kind.ValueType  # 3
+        """The locks, semaphores, elections and barriers that the lease holds or waits for."""
+        KIND_ZNODE: LeaseAttachments._Kind.ValueType  # 4
+        """Ephemeral znodes."""
+        KIND_ZOOKEEPER_SESSION: LeaseAttachments._Kind.ValueType  # 5
+        """A ZooKeeper session, named by its id in hexadecimal."""
+
+    class Kind(_Kind, metaclass=_KindEnumTypeWrapper):
+        """What the items are."""
+
+    KIND_UNSPECIFIED: LeaseAttachments.Kind.ValueType  # 0
+    """Items that the caller may not see. They have no names."""
+    KIND_KEY: LeaseAttachments.Kind.ValueType  # 1
+    KIND_INSTANCE: LeaseAttachments.Kind.ValueType  # 2
+    """The registrations or heartbeats of instances, named SERVICE/ID."""
+    KIND_LOCK: LeaseAttachments.Kind.ValueType  # 3
+    """The locks, semaphores, elections and barriers that the lease holds or waits for."""
+    KIND_ZNODE: LeaseAttachments.Kind.ValueType  # 4
+    """Ephemeral znodes."""
+    KIND_ZOOKEEPER_SESSION: LeaseAttachments.Kind.ValueType  # 5
+    """A ZooKeeper session, named by its id in hexadecimal."""
+
+    KIND_FIELD_NUMBER: _builtins.int
+    COUNT_FIELD_NUMBER: _builtins.int
+    NAMES_FIELD_NUMBER: _builtins.int
+    kind: Global___LeaseAttachments.Kind.ValueType
+    count: _builtins.int
+    @_builtins.property
+    def names(self) -> _containers.RepeatedScalarFieldContainer[_builtins.bytes]:
+        """The first names; at most 1,000, and 256 KiB."""
+
+    def __init__(
+        self,
+        *,
+        kind: Global___LeaseAttachments.Kind.ValueType = ...,
+        count: _builtins.int = ...,
+        names: _abc.Iterable[_builtins.bytes] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "kind", b"kind", "names", b"names"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___LeaseAttachments: _TypeAlias = LeaseAttachments  # noqa: Y015
 
 @_typing.final
 class LeaseRevokeResponse(_message.Message):

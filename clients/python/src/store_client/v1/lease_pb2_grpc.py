@@ -44,6 +44,11 @@ class LeaseStub:
                 request_serializer=store_dot_v1_dot_lease__pb2.LeaseRevokeRequest.SerializeToString,
                 response_deserializer=store_dot_v1_dot_lease__pb2.LeaseRevokeResponse.FromString,
                 _registered_method=True)
+        self.PreviewRevoke = channel.unary_unary(
+                '/store.v1.Lease/PreviewRevoke',
+                request_serializer=store_dot_v1_dot_lease__pb2.LeasePreviewRevokeRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_lease__pb2.LeasePreviewRevokeResponse.FromString,
+                _registered_method=True)
         self.KeepAlive = channel.stream_stream(
                 '/store.v1.Lease/KeepAlive',
                 request_serializer=store_dot_v1_dot_lease__pb2.LeaseKeepAliveRequest.SerializeToString,
@@ -73,6 +78,13 @@ class LeaseServicer:
 
     def Revoke(self, request, context):
         """Revokes a lease and deletes its keys, all at one revision.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def PreviewRevoke(self, request, context):
+        """The dry run of Revoke: returns what it would delete, and fails if it would. It changes nothing.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -111,6 +123,11 @@ def add_LeaseServicer_to_server(servicer, server):
                     servicer.Revoke,
                     request_deserializer=store_dot_v1_dot_lease__pb2.LeaseRevokeRequest.FromString,
                     response_serializer=store_dot_v1_dot_lease__pb2.LeaseRevokeResponse.SerializeToString,
+            ),
+            'PreviewRevoke': grpc.unary_unary_rpc_method_handler(
+                    servicer.PreviewRevoke,
+                    request_deserializer=store_dot_v1_dot_lease__pb2.LeasePreviewRevokeRequest.FromString,
+                    response_serializer=store_dot_v1_dot_lease__pb2.LeasePreviewRevokeResponse.SerializeToString,
             ),
             'KeepAlive': grpc.stream_stream_rpc_method_handler(
                     servicer.KeepAlive,
@@ -182,6 +199,33 @@ class Lease:
             '/store.v1.Lease/Revoke',
             store_dot_v1_dot_lease__pb2.LeaseRevokeRequest.SerializeToString,
             store_dot_v1_dot_lease__pb2.LeaseRevokeResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def PreviewRevoke(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/store.v1.Lease/PreviewRevoke',
+            store_dot_v1_dot_lease__pb2.LeasePreviewRevokeRequest.SerializeToString,
+            store_dot_v1_dot_lease__pb2.LeasePreviewRevokeResponse.FromString,
             options,
             channel_credentials,
             insecure,

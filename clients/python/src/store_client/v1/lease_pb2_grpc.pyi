@@ -44,6 +44,8 @@ class LeaseStub:
     """Creates a lease."""
     Revoke: _grpc.UnaryUnaryMultiCallable[_lease_pb2.LeaseRevokeRequest, _lease_pb2.LeaseRevokeResponse]
     """Revokes a lease and deletes its keys, all at one revision."""
+    PreviewRevoke: _grpc.UnaryUnaryMultiCallable[_lease_pb2.LeasePreviewRevokeRequest, _lease_pb2.LeasePreviewRevokeResponse]
+    """The dry run of Revoke: returns what it would delete, and fails if it would. It changes nothing."""
     KeepAlive: _grpc.StreamStreamMultiCallable[_lease_pb2.LeaseKeepAliveRequest, _lease_pb2.LeaseKeepAliveResponse]
     """Renews leases; one message can renew many. The leader responds only after a quorum has confirmed its leadership."""
     TimeToLive: _grpc.UnaryUnaryMultiCallable[_lease_pb2.LeaseTimeToLiveRequest, _lease_pb2.LeaseTimeToLiveResponse]
@@ -58,6 +60,8 @@ class LeaseAsyncStub(LeaseStub):
     """Creates a lease."""
     Revoke: _aio.UnaryUnaryMultiCallable[_lease_pb2.LeaseRevokeRequest, _lease_pb2.LeaseRevokeResponse]  # type: ignore[assignment]
     """Revokes a lease and deletes its keys, all at one revision."""
+    PreviewRevoke: _aio.UnaryUnaryMultiCallable[_lease_pb2.LeasePreviewRevokeRequest, _lease_pb2.LeasePreviewRevokeResponse]  # type: ignore[assignment]
+    """The dry run of Revoke: returns what it would delete, and fails if it would. It changes nothing."""
     KeepAlive: _aio.StreamStreamMultiCallable[_lease_pb2.LeaseKeepAliveRequest, _lease_pb2.LeaseKeepAliveResponse]  # type: ignore[assignment]
     """Renews leases; one message can renew many. The leader responds only after a quorum has confirmed its leadership."""
     TimeToLive: _aio.UnaryUnaryMultiCallable[_lease_pb2.LeaseTimeToLiveRequest, _lease_pb2.LeaseTimeToLiveResponse]  # type: ignore[assignment]
@@ -81,6 +85,14 @@ class LeaseServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_lease_pb2.LeaseRevokeResponse, _abc.Awaitable[_lease_pb2.LeaseRevokeResponse]]:
         """Revokes a lease and deletes its keys, all at one revision."""
+
+    @_abc_1.abstractmethod
+    def PreviewRevoke(
+        self,
+        request: _lease_pb2.LeasePreviewRevokeRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_lease_pb2.LeasePreviewRevokeResponse, _abc.Awaitable[_lease_pb2.LeasePreviewRevokeResponse]]:
+        """The dry run of Revoke: returns what it would delete, and fails if it would. It changes nothing."""
 
     @_abc_1.abstractmethod
     def KeepAlive(

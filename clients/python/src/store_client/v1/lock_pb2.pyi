@@ -623,6 +623,7 @@ class ListLocksRequest(_message.Message):
     READ_FIELD_NUMBER: _builtins.int
     AFTER_FIELD_NUMBER: _builtins.int
     LIMIT_FIELD_NUMBER: _builtins.int
+    READABLE_ONLY_FIELD_NUMBER: _builtins.int
     namespace: _builtins.str
     """Namespace; empty means "default"."""
     prefix: _builtins.str
@@ -631,6 +632,8 @@ class ListLocksRequest(_message.Message):
     """Only names after this one; empty starts at the first."""
     limit: _builtins.int
     """Maximum number of locks, 0 to 1,000; 0 means 1,000."""
+    readable_only: _builtins.bool
+    """Leaves out the locks that the caller may not read. A caller that may read none of the requested names is still denied."""
     @_builtins.property
     def read(self) -> _common_pb2.ReadOptions:
         """Read consistency."""
@@ -643,10 +646,11 @@ class ListLocksRequest(_message.Message):
         read: _common_pb2.ReadOptions | None = ...,
         after: _builtins.str = ...,
         limit: _builtins.int = ...,
+        readable_only: _builtins.bool = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "limit", b"limit", "namespace", b"namespace", "prefix", b"prefix", "read", b"read"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "limit", b"limit", "namespace", b"namespace", "prefix", b"prefix", "read", b"read", "readable_only", b"readable_only"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -108,14 +108,27 @@ Global___RegionSelection: _TypeAlias = RegionSelection  # noqa: Y015
 class RegionStatusRequest(_message.Message):
     DESCRIPTOR: _descriptor.Descriptor
 
+    READABLE_ONLY_FIELD_NUMBER: _builtins.int
+    IF_EVACUATED_FIELD_NUMBER: _builtins.int
+    readable_only: _builtins.bool
+    """Serves a caller without READ on CLUSTER too. It gets only the copies, failovers and moved homes of the services and groups
+    that it may read, and of each link only the region.
+    """
+    if_evacuated: _builtins.bool
+    """A dry run of Evacuate: returns the status as it would be directly after that call. A member of 0.4.0 ignores this field."""
     def __init__(
         self,
+        *,
+        readable_only: _builtins.bool = ...,
+        if_evacuated: _builtins.bool | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_if_evacuated", b"_if_evacuated", "if_evacuated", b"if_evacuated"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_if_evacuated", b"_if_evacuated", "if_evacuated", b"if_evacuated", "readable_only", b"readable_only"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__if_evacuated: _TypeAlias = _typing.Literal["if_evacuated"]  # noqa: Y015
+    _WhichOneofArgType__if_evacuated: _TypeAlias = _typing.Literal["_if_evacuated", b"_if_evacuated"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__if_evacuated) -> _WhichOneofReturnType__if_evacuated | None: ...
 
 Global___RegionStatusRequest: _TypeAlias = RegionStatusRequest  # noqa: Y015
 
@@ -130,6 +143,7 @@ class RegionStatusResponse(_message.Message):
     FAILOVERS_FIELD_NUMBER: _builtins.int
     EVACUATED_FIELD_NUMBER: _builtins.int
     WITHOUT_FAILOVER_FIELD_NUMBER: _builtins.int
+    WITHOUT_FAILOVER_NAMES_FIELD_NUMBER: _builtins.int
     COPYING_REGIONS_FIELD_NUMBER: _builtins.int
     HOME_PROBLEMS_FIELD_NUMBER: _builtins.int
     region: _builtins.str
@@ -150,6 +164,10 @@ class RegionStatusResponse(_message.Message):
         """The services with a failover policy, those that fail over or have a problem first; at most 1,000."""
 
     @_builtins.property
+    def without_failover_names(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The first 100 of them that the caller may read, as NAMESPACE/SERVICE, sorted."""
+
+    @_builtins.property
     def copying_regions(self) -> _containers.RepeatedCompositeFieldContainer[Global___CopyingRegion]:
         """The regions that copy from this one, by name. A member forgets them when it restarts, and a week after their last contact."""
 
@@ -167,12 +185,13 @@ class RegionStatusResponse(_message.Message):
         failovers: _abc.Iterable[Global___FailoverStatus] | None = ...,
         evacuated: _builtins.bool = ...,
         without_failover: _builtins.int = ...,
+        without_failover_names: _abc.Iterable[_builtins.str] | None = ...,
         copying_regions: _abc.Iterable[Global___CopyingRegion] | None = ...,
         home_problems: _abc.Iterable[Global___HomeProblem] | None = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["copying_regions", b"copying_regions", "evacuated", b"evacuated", "failovers", b"failovers", "header", b"header", "home_problems", b"home_problems", "imports", b"imports", "links", b"links", "region", b"region", "without_failover", b"without_failover"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["copying_regions", b"copying_regions", "evacuated", b"evacuated", "failovers", b"failovers", "header", b"header", "home_problems", b"home_problems", "imports", b"imports", "links", b"links", "region", b"region", "without_failover", b"without_failover", "without_failover_names", b"without_failover_names"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

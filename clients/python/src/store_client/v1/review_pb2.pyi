@@ -210,6 +210,7 @@ class ReviewChange(_message.Message):
     SET_RETENTION_FIELD_NUMBER: _builtins.int
     PURGE_FIELD_NUMBER: _builtins.int
     APPLY_FIELD_NUMBER: _builtins.int
+    ABORT_GRAY_FIELD_NUMBER: _builtins.int
     @_builtins.property
     def publish(self) -> _config_pb2.ConfigPublishRequest: ...
     @_builtins.property
@@ -232,6 +233,10 @@ class ReviewChange(_message.Message):
     def apply(self) -> _config_pb2.ConfigApplyRequest:
         """Needs feature level 13."""
 
+    @_builtins.property
+    def abort_gray(self) -> _config_pb2.ConfigEndGrayRequest:
+        """Only for Preview, because an abort never needs approval."""
+
     def __init__(
         self,
         *,
@@ -245,12 +250,13 @@ class ReviewChange(_message.Message):
         set_retention: _config_pb2.ConfigSetRetentionRequest | None = ...,
         purge: _config_pb2.ConfigPurgeRequest | None = ...,
         apply: _config_pb2.ConfigApplyRequest | None = ...,
+        abort_gray: _config_pb2.ConfigEndGrayRequest | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["apply", b"apply", "delete", b"delete", "delete_schema", b"delete_schema", "promote_gray", b"promote_gray", "publish", b"publish", "purge", b"purge", "rollback", b"rollback", "set_retention", b"set_retention", "set_schema", b"set_schema", "start_gray", b"start_gray", "write", b"write"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["abort_gray", b"abort_gray", "apply", b"apply", "delete", b"delete", "delete_schema", b"delete_schema", "promote_gray", b"promote_gray", "publish", b"publish", "purge", b"purge", "rollback", b"rollback", "set_retention", b"set_retention", "set_schema", b"set_schema", "start_gray", b"start_gray", "write", b"write"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["apply", b"apply", "delete", b"delete", "delete_schema", b"delete_schema", "promote_gray", b"promote_gray", "publish", b"publish", "purge", b"purge", "rollback", b"rollback", "set_retention", b"set_retention", "set_schema", b"set_schema", "start_gray", b"start_gray", "write", b"write"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["abort_gray", b"abort_gray", "apply", b"apply", "delete", b"delete", "delete_schema", b"delete_schema", "promote_gray", b"promote_gray", "publish", b"publish", "purge", b"purge", "rollback", b"rollback", "set_retention", b"set_retention", "set_schema", b"set_schema", "start_gray", b"start_gray", "write", b"write"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    _WhichOneofReturnType_write: _TypeAlias = _typing.Literal["publish", "rollback", "delete", "start_gray", "promote_gray", "set_schema", "delete_schema", "set_retention", "purge", "apply"]  # noqa: Y015
+    _WhichOneofReturnType_write: _TypeAlias = _typing.Literal["publish", "rollback", "delete", "start_gray", "promote_gray", "set_schema", "delete_schema", "set_retention", "purge", "apply", "abort_gray"]  # noqa: Y015
     _WhichOneofArgType_write: _TypeAlias = _typing.Literal["write", b"write"]  # noqa: Y015
     def WhichOneof(self, oneof_group: _WhichOneofArgType_write) -> _WhichOneofReturnType_write | None: ...
 
@@ -384,6 +390,104 @@ class ReviewTarget(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___ReviewTarget: _TypeAlias = ReviewTarget  # noqa: Y015
+
+@_typing.final
+class ReviewPreviewRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    CHANGE_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    """Namespace; empty means "default"."""
+    @_builtins.property
+    def change(self) -> Global___ReviewChange:
+        """Its field `allow` has no effect."""
+
+    def __init__(
+        self,
+        *,
+        namespace: _builtins.str = ...,
+        change: Global___ReviewChange | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["change", b"change"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["change", b"change", "namespace", b"namespace"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReviewPreviewRequest: _TypeAlias = ReviewPreviewRequest  # noqa: Y015
+
+@_typing.final
+class ReviewPreviewResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: _builtins.int
+    CHANGES_FIELD_NUMBER: _builtins.int
+    NEEDS_APPROVAL_FIELD_NUMBER: _builtins.int
+    EXEMPT_FIELD_NUMBER: _builtins.int
+    HARMS_FIELD_NUMBER: _builtins.int
+    WARNINGS_FIELD_NUMBER: _builtins.int
+    changes: _builtins.bool
+    """False if everything already is as the write wants it."""
+    needs_approval: _builtins.bool
+    """Whether the write must be submitted as a change request, or override a rule."""
+    exempt: _builtins.bool
+    """Whether a rule covers the write, but it is the step of a canary release that needs no further approval."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def harms(self) -> _containers.RepeatedCompositeFieldContainer[Global___ReviewHarm]:
+        """The harms that the write, or its change request, must allow."""
+
+    @_builtins.property
+    def warnings(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """The write's other warnings."""
+
+    def __init__(
+        self,
+        *,
+        header: _common_pb2.ResponseHeader | None = ...,
+        changes: _builtins.bool = ...,
+        needs_approval: _builtins.bool = ...,
+        exempt: _builtins.bool = ...,
+        harms: _abc.Iterable[Global___ReviewHarm] | None = ...,
+        warnings: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["changes", b"changes", "exempt", b"exempt", "harms", b"harms", "header", b"header", "needs_approval", b"needs_approval", "warnings", b"warnings"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReviewPreviewResponse: _TypeAlias = ReviewPreviewResponse  # noqa: Y015
+
+@_typing.final
+class ReviewHarm(_message.Message):
+    """A harm that a write would do."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ID_FIELD_NUMBER: _builtins.int
+    DESCRIPTIONS_FIELD_NUMBER: _builtins.int
+    id: _builtins.str
+    """Its name in ConfigPublishRequest.allow."""
+    @_builtins.property
+    def descriptions(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """At most 9 sentences."""
+
+    def __init__(
+        self,
+        *,
+        id: _builtins.str = ...,
+        descriptions: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["descriptions", b"descriptions", "id", b"id"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ReviewHarm: _TypeAlias = ReviewHarm  # noqa: Y015
 
 @_typing.final
 class ReviewSubmitRequest(_message.Message):

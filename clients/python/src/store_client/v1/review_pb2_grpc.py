@@ -49,6 +49,11 @@ class ReviewStub:
                 request_serializer=store_dot_v1_dot_review__pb2.ReviewListRulesRequest.SerializeToString,
                 response_deserializer=store_dot_v1_dot_review__pb2.ReviewListRulesResponse.FromString,
                 _registered_method=True)
+        self.Preview = channel.unary_unary(
+                '/store.v1.Review/Preview',
+                request_serializer=store_dot_v1_dot_review__pb2.ReviewPreviewRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_review__pb2.ReviewPreviewResponse.FromString,
+                _registered_method=True)
         self.Submit = channel.unary_unary(
                 '/store.v1.Review/Submit',
                 request_serializer=store_dot_v1_dot_review__pb2.ReviewSubmitRequest.SerializeToString,
@@ -97,6 +102,14 @@ class ReviewServicer:
 
     def ListRules(self, request, context):
         """Lists the rules that cover entries on which the caller has a permission.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def Preview(self, request, context):
+        """The dry run of any write: says whether it needs approval, and which harms it does. It changes nothing. It needs the
+        permissions of the write and has its errors, except those for a missing approval and for harms.
         """
         context.set_code(grpc.StatusCode.UNIMPLEMENTED)
         context.set_details('Method not implemented!')
@@ -158,6 +171,11 @@ def add_ReviewServicer_to_server(servicer, server):
                     servicer.ListRules,
                     request_deserializer=store_dot_v1_dot_review__pb2.ReviewListRulesRequest.FromString,
                     response_serializer=store_dot_v1_dot_review__pb2.ReviewListRulesResponse.SerializeToString,
+            ),
+            'Preview': grpc.unary_unary_rpc_method_handler(
+                    servicer.Preview,
+                    request_deserializer=store_dot_v1_dot_review__pb2.ReviewPreviewRequest.FromString,
+                    response_serializer=store_dot_v1_dot_review__pb2.ReviewPreviewResponse.SerializeToString,
             ),
             'Submit': grpc.unary_unary_rpc_method_handler(
                     servicer.Submit,
@@ -266,6 +284,33 @@ class Review:
             '/store.v1.Review/ListRules',
             store_dot_v1_dot_review__pb2.ReviewListRulesRequest.SerializeToString,
             store_dot_v1_dot_review__pb2.ReviewListRulesResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def Preview(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/store.v1.Review/Preview',
+            store_dot_v1_dot_review__pb2.ReviewPreviewRequest.SerializeToString,
+            store_dot_v1_dot_review__pb2.ReviewPreviewResponse.FromString,
             options,
             channel_credentials,
             insecure,

@@ -45,6 +45,10 @@ class ReviewStub:
     """Removes a rule. Needs the actions MANAGE and OVERRIDE. Fails with NOT_FOUND/CONFIG_NOT_FOUND if there is none."""
     ListRules: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewListRulesRequest, _review_pb2.ReviewListRulesResponse]
     """Lists the rules that cover entries on which the caller has a permission."""
+    Preview: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewPreviewRequest, _review_pb2.ReviewPreviewResponse]
+    """The dry run of any write: says whether it needs approval, and which harms it does. It changes nothing. It needs the
+    permissions of the write and has its errors, except those for a missing approval and for harms.
+    """
     Submit: _grpc.UnaryUnaryMultiCallable[_review_pb2.ReviewSubmitRequest, _review_pb2.ReviewSubmitResponse]
     """Validates a write and stores it as a change request, with the current versions as its base. It needs the permissions
     of the write and an authenticated caller, and has the errors of the write.
@@ -74,6 +78,10 @@ class ReviewAsyncStub(ReviewStub):
     """Removes a rule. Needs the actions MANAGE and OVERRIDE. Fails with NOT_FOUND/CONFIG_NOT_FOUND if there is none."""
     ListRules: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewListRulesRequest, _review_pb2.ReviewListRulesResponse]  # type: ignore[assignment]
     """Lists the rules that cover entries on which the caller has a permission."""
+    Preview: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewPreviewRequest, _review_pb2.ReviewPreviewResponse]  # type: ignore[assignment]
+    """The dry run of any write: says whether it needs approval, and which harms it does. It changes nothing. It needs the
+    permissions of the write and has its errors, except those for a missing approval and for harms.
+    """
     Submit: _aio.UnaryUnaryMultiCallable[_review_pb2.ReviewSubmitRequest, _review_pb2.ReviewSubmitResponse]  # type: ignore[assignment]
     """Validates a write and stores it as a change request, with the current versions as its base. It needs the permissions
     of the write and an authenticated caller, and has the errors of the write.
@@ -118,6 +126,16 @@ class ReviewServicer(metaclass=_abc_1.ABCMeta):
         context: _ServicerContext,
     ) -> _typing.Union[_review_pb2.ReviewListRulesResponse, _abc.Awaitable[_review_pb2.ReviewListRulesResponse]]:
         """Lists the rules that cover entries on which the caller has a permission."""
+
+    @_abc_1.abstractmethod
+    def Preview(
+        self,
+        request: _review_pb2.ReviewPreviewRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_review_pb2.ReviewPreviewResponse, _abc.Awaitable[_review_pb2.ReviewPreviewResponse]]:
+        """The dry run of any write: says whether it needs approval, and which harms it does. It changes nothing. It needs the
+        permissions of the write and has its errors, except those for a missing approval and for harms.
+        """
 
     @_abc_1.abstractmethod
     def Submit(

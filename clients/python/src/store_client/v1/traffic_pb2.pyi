@@ -1544,3 +1544,544 @@ class TrafficSubscriber(_message.Message):
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 
 Global___TrafficSubscriber: _TypeAlias = TrafficSubscriber  # noqa: Y015
+
+@_typing.final
+class DescribeServiceRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    READ_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    """Namespace; empty means "default"."""
+    service: _builtins.str
+    @_builtins.property
+    def read(self) -> _common_pb2.ReadOptions:
+        """Read consistency. If absent, SERIALIZABLE, as in Discovery.Resolve: the member also responds without a leader."""
+
+    def __init__(
+        self,
+        *,
+        namespace: _builtins.str = ...,
+        service: _builtins.str = ...,
+        read: _common_pb2.ReadOptions | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["read", b"read"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["namespace", b"namespace", "read", b"read", "service", b"service"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DescribeServiceRequest: _TypeAlias = DescribeServiceRequest  # noqa: Y015
+
+@_typing.final
+class DescribeServiceResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: _builtins.int
+    REGION_FIELD_NUMBER: _builtins.int
+    SUMMARY_FIELD_NUMBER: _builtins.int
+    CALLS_FIELD_NUMBER: _builtins.int
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    ALTERNATIVES_FIELD_NUMBER: _builtins.int
+    CALLERS_FIELD_NUMBER: _builtins.int
+    CALLER_COUNT_FIELD_NUMBER: _builtins.int
+    CONFIGURATION_FIELD_NUMBER: _builtins.int
+    TARGETS_FIELD_NUMBER: _builtins.int
+    OMISSIONS_FIELD_NUMBER: _builtins.int
+    region: _builtins.str
+    """The name of this region; empty if it has none."""
+    caller_count: _builtins.int
+    """The number of subscribers, including those that are not listed."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def summary(self) -> _discovery_pb2.ServiceSummary:
+        """The counts and the policy of the service in this region; absent if it does not exist here."""
+
+    @_builtins.property
+    def calls(self) -> Global___ServiceCalls: ...
+    @_builtins.property
+    def instances(self) -> _containers.RepeatedCompositeFieldContainer[Global___DescribedInstance]:
+        """The local instances, and then those of the failover targets that callers get now."""
+
+    @_builtins.property
+    def alternatives(self) -> _containers.RepeatedCompositeFieldContainer[Global___ServiceAlternative]:
+        """The failover targets in order of preference, and then the other regions from which the service is copied."""
+
+    @_builtins.property
+    def callers(self) -> _containers.RepeatedCompositeFieldContainer[Global___ServiceCaller]:
+        """The clients and proxies that subscribe to the service; at most 1,000 groups. Callers that poll, as through DNS, are not
+        known. The list names other principals, so it needs write or manage permission on the service, or write permission on
+        its traffic policy.
+        """
+
+    @_builtins.property
+    def configuration(self) -> _containers.RepeatedCompositeFieldContainer[Global___ConfigInUse]:
+        """The versions that the instances run, sorted by entry. An instance is known here by its subscriber id, SERVICE/NODE/ID."""
+
+    @_builtins.property
+    def targets(self) -> _containers.RepeatedCompositeFieldContainer[Global___TargetSize]:
+        """The targets of the service's traffic policy, including those with a weight of 0."""
+
+    @_builtins.property
+    def omissions(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """What the response lacks and why, such as the callers of a member that did not respond. For people."""
+
+    def __init__(
+        self,
+        *,
+        header: _common_pb2.ResponseHeader | None = ...,
+        region: _builtins.str = ...,
+        summary: _discovery_pb2.ServiceSummary | None = ...,
+        calls: Global___ServiceCalls | None = ...,
+        instances: _abc.Iterable[Global___DescribedInstance] | None = ...,
+        alternatives: _abc.Iterable[Global___ServiceAlternative] | None = ...,
+        callers: _abc.Iterable[Global___ServiceCaller] | None = ...,
+        caller_count: _builtins.int = ...,
+        configuration: _abc.Iterable[Global___ConfigInUse] | None = ...,
+        targets: _abc.Iterable[Global___TargetSize] | None = ...,
+        omissions: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["calls", b"calls", "header", b"header", "summary", b"summary"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["alternatives", b"alternatives", "caller_count", b"caller_count", "callers", b"callers", "calls", b"calls", "configuration", b"configuration", "header", b"header", "instances", b"instances", "omissions", b"omissions", "region", b"region", "summary", b"summary", "targets", b"targets"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DescribeServiceResponse: _TypeAlias = DescribeServiceResponse  # noqa: Y015
+
+@_typing.final
+class ServiceCalls(_message.Message):
+    """Where the calls to a service go."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    BALANCING_FIELD_NUMBER: _builtins.int
+    FAILOVER_FIELD_NUMBER: _builtins.int
+    DESTINATIONS_FIELD_NUMBER: _builtins.int
+    CALLED_INSTANCES_FIELD_NUMBER: _builtins.int
+    FAILING_PERCENT_FIELD_NUMBER: _builtins.int
+    PROBLEMS_FIELD_NUMBER: _builtins.int
+    NOTES_FIELD_NUMBER: _builtins.int
+    balancing: _discovery_pb2.Balancing.ValueType
+    """The algorithm of callers that choose none themselves."""
+    called_instances: _builtins.int
+    """The number of the service's instances, including those of failover targets, that any route sends calls to."""
+    failing_percent: _builtins.float
+    """The percentage of the default route's calls that have no instance."""
+    @_builtins.property
+    def failover(self) -> _discovery_pb2.ServiceFailover:
+        """Set while the service fails over."""
+
+    @_builtins.property
+    def destinations(self) -> _containers.RepeatedCompositeFieldContainer[Global___CallDestination]:
+        """The targets that get calls, those of the default route first."""
+
+    @_builtins.property
+    def problems(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Why calls fail or may fail. For people."""
+
+    @_builtins.property
+    def notes(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """What else decides where calls go. For people."""
+
+    def __init__(
+        self,
+        *,
+        balancing: _discovery_pb2.Balancing.ValueType = ...,
+        failover: _discovery_pb2.ServiceFailover | None = ...,
+        destinations: _abc.Iterable[Global___CallDestination] | None = ...,
+        called_instances: _builtins.int = ...,
+        failing_percent: _builtins.float = ...,
+        problems: _abc.Iterable[_builtins.str] | None = ...,
+        notes: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["failover", b"failover"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["balancing", b"balancing", "called_instances", b"called_instances", "destinations", b"destinations", "failing_percent", b"failing_percent", "failover", b"failover", "notes", b"notes", "problems", b"problems"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ServiceCalls: _TypeAlias = ServiceCalls  # noqa: Y015
+
+@_typing.final
+class CallDestination(_message.Message):
+    """A target of a route."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    ROUTE_FIELD_NUMBER: _builtins.int
+    DEFAULT_ROUTE_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    SUBSET_FIELD_NUMBER: _builtins.int
+    PORT_FIELD_NUMBER: _builtins.int
+    PERCENT_FIELD_NUMBER: _builtins.int
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    route: _builtins.str
+    """The name of the route; empty for the calls that match no route."""
+    default_route: _builtins.bool
+    """Whether it is the default route, which a call without attributes ("GET /") takes."""
+    service: _builtins.str
+    subset: _builtins.str
+    port: _builtins.str
+    percent: _builtins.float
+    """Its percentage of the route's calls."""
+    instances: _builtins.int
+    """The number of instances that get these calls; absent if the caller may not read that service."""
+    def __init__(
+        self,
+        *,
+        route: _builtins.str = ...,
+        default_route: _builtins.bool = ...,
+        service: _builtins.str = ...,
+        subset: _builtins.str = ...,
+        port: _builtins.str = ...,
+        percent: _builtins.float = ...,
+        instances: _builtins.int | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_instances", b"_instances", "instances", b"instances"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_instances", b"_instances", "default_route", b"default_route", "instances", b"instances", "percent", b"percent", "port", b"port", "route", b"route", "service", b"service", "subset", b"subset"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__instances: _TypeAlias = _typing.Literal["instances"]  # noqa: Y015
+    _WhichOneofArgType__instances: _TypeAlias = _typing.Literal["_instances", b"_instances"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__instances) -> _WhichOneofReturnType__instances | None: ...
+
+Global___CallDestination: _TypeAlias = CallDestination  # noqa: Y015
+
+@_typing.final
+class DescribedInstance(_message.Message):
+    """An instance, and its part in the calls to its service."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NODE_FIELD_NUMBER: _builtins.int
+    ID_FIELD_NUMBER: _builtins.int
+    ADDRESS_FIELD_NUMBER: _builtins.int
+    VERSION_FIELD_NUMBER: _builtins.int
+    ZONE_FIELD_NUMBER: _builtins.int
+    WEIGHT_FIELD_NUMBER: _builtins.int
+    STATUS_FIELD_NUMBER: _builtins.int
+    SINCE_MS_FIELD_NUMBER: _builtins.int
+    FAILING_CHECKS_FIELD_NUMBER: _builtins.int
+    SOURCE_FIELD_NUMBER: _builtins.int
+    CALLED_FIELD_NUMBER: _builtins.int
+    PERCENT_FIELD_NUMBER: _builtins.int
+    REASON_FIELD_NUMBER: _builtins.int
+    node: _builtins.str
+    id: _builtins.str
+    address: _builtins.str
+    """With the first port."""
+    version: _builtins.str
+    zone: _builtins.str
+    weight: _builtins.int
+    """Never 0."""
+    status: _discovery_pb2.HealthStatus.ValueType
+    since_ms: _builtins.int
+    """When the instance entered this status, by the leader's clock, in ms since 1970."""
+    source: _builtins.str
+    """The failover target that it belongs to; empty for a local instance."""
+    called: _builtins.bool
+    """Whether any route sends calls to it."""
+    percent: _builtins.float
+    """Its percentage of the default route's calls, from callers without a zone."""
+    reason: _builtins.str
+    """Why it gets none of those calls, or gets them although it is critical; otherwise empty. For people."""
+    @_builtins.property
+    def failing_checks(self) -> _containers.RepeatedCompositeFieldContainer[_discovery_pb2.CheckState]:
+        """The checks of the instance and of its node that are not passing."""
+
+    def __init__(
+        self,
+        *,
+        node: _builtins.str = ...,
+        id: _builtins.str = ...,
+        address: _builtins.str = ...,
+        version: _builtins.str = ...,
+        zone: _builtins.str = ...,
+        weight: _builtins.int = ...,
+        status: _discovery_pb2.HealthStatus.ValueType = ...,
+        since_ms: _builtins.int = ...,
+        failing_checks: _abc.Iterable[_discovery_pb2.CheckState] | None = ...,
+        source: _builtins.str = ...,
+        called: _builtins.bool = ...,
+        percent: _builtins.float = ...,
+        reason: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["address", b"address", "called", b"called", "failing_checks", b"failing_checks", "id", b"id", "node", b"node", "percent", b"percent", "reason", b"reason", "since_ms", b"since_ms", "source", b"source", "status", b"status", "version", b"version", "weight", b"weight", "zone", b"zone"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___DescribedInstance: _TypeAlias = DescribedInstance  # noqa: Y015
+
+@_typing.final
+class ServiceAlternative(_message.Message):
+    """Another place that has instances for a service: a copy from another region, or a standby service."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAME_FIELD_NUMBER: _builtins.int
+    FAILOVER_TARGET_FIELD_NUMBER: _builtins.int
+    IN_USE_FIELD_NUMBER: _builtins.int
+    HEALTHY_FIELD_NUMBER: _builtins.int
+    PROBLEM_FIELD_NUMBER: _builtins.int
+    name: _builtins.str
+    """As in ServicePolicy.failover."""
+    failover_target: _builtins.bool
+    """Whether the service's policy has it as a failover target."""
+    in_use: _builtins.bool
+    """Whether callers get its instances now."""
+    healthy: _builtins.int
+    """The number of its instances that are healthy and not draining."""
+    problem: _builtins.str
+    """Why it cannot be used, or only as a last resort; empty if it can. For people."""
+    def __init__(
+        self,
+        *,
+        name: _builtins.str = ...,
+        failover_target: _builtins.bool = ...,
+        in_use: _builtins.bool = ...,
+        healthy: _builtins.int = ...,
+        problem: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["failover_target", b"failover_target", "healthy", b"healthy", "in_use", b"in_use", "name", b"name", "problem", b"problem"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ServiceAlternative: _TypeAlias = ServiceAlternative  # noqa: Y015
+
+@_typing.final
+class ServiceCaller(_message.Message):
+    """The subscribers to a service that have the same identity."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    IDENTITY_FIELD_NUMBER: _builtins.int
+    XDS_CLIENT_FIELD_NUMBER: _builtins.int
+    COUNT_FIELD_NUMBER: _builtins.int
+    xds_client: _builtins.str
+    """For an xDS client: its node id, and the gateway that it runs or the service that it serves."""
+    count: _builtins.int
+    @_builtins.property
+    def identity(self) -> Global___TrafficSubscriber: ...
+    def __init__(
+        self,
+        *,
+        identity: Global___TrafficSubscriber | None = ...,
+        xds_client: _builtins.str = ...,
+        count: _builtins.int = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["identity", b"identity"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["count", b"count", "identity", b"identity", "xds_client", b"xds_client"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ServiceCaller: _TypeAlias = ServiceCaller  # noqa: Y015
+
+@_typing.final
+class ConfigInUse(_message.Message):
+    """The instances of a service that have the same rollout status for a configuration entry."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    KEY_FIELD_NUMBER: _builtins.int
+    RUNNING_VERSION_FIELD_NUMBER: _builtins.int
+    MEANT_VERSION_FIELD_NUMBER: _builtins.int
+    FAILURE_FIELD_NUMBER: _builtins.int
+    ORIGIN_FIELD_NUMBER: _builtins.int
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    running_version: _builtins.int
+    """These three are as in ConfigReceipt."""
+    meant_version: _builtins.int
+    failure: _builtins.str
+    @_builtins.property
+    def key(self) -> _config_pb2.ConfigKey: ...
+    @_builtins.property
+    def origin(self) -> _config_pb2.ConfigOrigin:
+        """If the instances run their target version and it is a copy: the region and the number of its original."""
+
+    @_builtins.property
+    def instances(self) -> _containers.RepeatedScalarFieldContainer[_builtins.str]:
+        """Each as NODE/ID, sorted."""
+
+    def __init__(
+        self,
+        *,
+        key: _config_pb2.ConfigKey | None = ...,
+        running_version: _builtins.int = ...,
+        meant_version: _builtins.int = ...,
+        failure: _builtins.str = ...,
+        origin: _config_pb2.ConfigOrigin | None = ...,
+        instances: _abc.Iterable[_builtins.str] | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["key", b"key", "origin", b"origin"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["failure", b"failure", "instances", b"instances", "key", b"key", "meant_version", b"meant_version", "origin", b"origin", "running_version", b"running_version"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ConfigInUse: _TypeAlias = ConfigInUse  # noqa: Y015
+
+@_typing.final
+class TargetSize(_message.Message):
+    """The number of instances that the calls to a target can reach, through the routes of the target's own policy."""
+
+    DESCRIPTOR: _descriptor.Descriptor
+
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    SUBSET_FIELD_NUMBER: _builtins.int
+    PORT_FIELD_NUMBER: _builtins.int
+    INSTANCES_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    """Only for a gateway, as its route has it."""
+    service: _builtins.str
+    """These three are as the route has them."""
+    subset: _builtins.str
+    port: _builtins.str
+    instances: _builtins.int
+    """Absent if the caller may not read a service that the target leads to."""
+    def __init__(
+        self,
+        *,
+        namespace: _builtins.str = ...,
+        service: _builtins.str = ...,
+        subset: _builtins.str = ...,
+        port: _builtins.str = ...,
+        instances: _builtins.int | None = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_instances", b"_instances", "instances", b"instances"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_instances", b"_instances", "instances", b"instances", "namespace", b"namespace", "port", b"port", "service", b"service", "subset", b"subset"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    _WhichOneofReturnType__instances: _TypeAlias = _typing.Literal["instances"]  # noqa: Y015
+    _WhichOneofArgType__instances: _TypeAlias = _typing.Literal["_instances", b"_instances"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__instances) -> _WhichOneofReturnType__instances | None: ...
+
+Global___TargetSize: _TypeAlias = TargetSize  # noqa: Y015
+
+@_typing.final
+class ChangeServiceRequest(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    class _Action:
+        ValueType = _typing.NewType("ValueType", _builtins.int)
+        V: _TypeAlias = ValueType  # noqa: Y015
+
+    class _ActionEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[ChangeServiceRequest._Action.ValueType], _builtins.type):
+        DESCRIPTOR: _descriptor.EnumDescriptor
+        ACTION_UNSPECIFIED: ChangeServiceRequest._Action.ValueType  # 0
+        """Not set."""
+        ACTION_DRAIN: ChangeServiceRequest._Action.ValueType  # 1
+        """These four are as in Discovery.UpdateInstance."""
+        ACTION_UNDRAIN: ChangeServiceRequest._Action.ValueType  # 2
+        ACTION_SET_WEIGHT: ChangeServiceRequest._Action.ValueType  # 3
+        ACTION_RESET_WEIGHT: ChangeServiceRequest._Action.ValueType  # 4
+        ACTION_DEREGISTER: ChangeServiceRequest._Action.ValueType  # 5
+        """As Discovery.Deregister, but it fails with NOT_FOUND/INSTANCE_NOT_FOUND if the instance does not exist."""
+        ACTION_DELETE: ChangeServiceRequest._Action.ValueType  # 6
+        """As Discovery.ForgetService."""
+
+    class Action(_Action, metaclass=_ActionEnumTypeWrapper):
+        """An operator's change."""
+
+    ACTION_UNSPECIFIED: ChangeServiceRequest.Action.ValueType  # 0
+    """Not set."""
+    ACTION_DRAIN: ChangeServiceRequest.Action.ValueType  # 1
+    """These four are as in Discovery.UpdateInstance."""
+    ACTION_UNDRAIN: ChangeServiceRequest.Action.ValueType  # 2
+    ACTION_SET_WEIGHT: ChangeServiceRequest.Action.ValueType  # 3
+    ACTION_RESET_WEIGHT: ChangeServiceRequest.Action.ValueType  # 4
+    ACTION_DEREGISTER: ChangeServiceRequest.Action.ValueType  # 5
+    """As Discovery.Deregister, but it fails with NOT_FOUND/INSTANCE_NOT_FOUND if the instance does not exist."""
+    ACTION_DELETE: ChangeServiceRequest.Action.ValueType  # 6
+    """As Discovery.ForgetService."""
+
+    NAMESPACE_FIELD_NUMBER: _builtins.int
+    SERVICE_FIELD_NUMBER: _builtins.int
+    ACTION_FIELD_NUMBER: _builtins.int
+    NODE_FIELD_NUMBER: _builtins.int
+    ID_FIELD_NUMBER: _builtins.int
+    WEIGHT_FIELD_NUMBER: _builtins.int
+    DRY_RUN_FIELD_NUMBER: _builtins.int
+    IF_EFFECT_FIELD_NUMBER: _builtins.int
+    namespace: _builtins.str
+    """Namespace; empty means "default"."""
+    service: _builtins.str
+    action: Global___ChangeServiceRequest.Action.ValueType
+    node: _builtins.str
+    """The instance; not used with ACTION_DELETE."""
+    id: _builtins.str
+    weight: _builtins.int
+    """Only used with ACTION_SET_WEIGHT."""
+    dry_run: _builtins.bool
+    """Only returns the effect. Either this or `if_effect` is required."""
+    if_effect: _builtins.str
+    """The `effect` that a dry run has returned."""
+    def __init__(
+        self,
+        *,
+        namespace: _builtins.str = ...,
+        service: _builtins.str = ...,
+        action: Global___ChangeServiceRequest.Action.ValueType = ...,
+        node: _builtins.str = ...,
+        id: _builtins.str = ...,
+        weight: _builtins.int = ...,
+        dry_run: _builtins.bool = ...,
+        if_effect: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _Never  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["action", b"action", "dry_run", b"dry_run", "id", b"id", "if_effect", b"if_effect", "namespace", b"namespace", "node", b"node", "service", b"service", "weight", b"weight"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ChangeServiceRequest: _TypeAlias = ChangeServiceRequest  # noqa: Y015
+
+@_typing.final
+class ChangeServiceResponse(_message.Message):
+    DESCRIPTOR: _descriptor.Descriptor
+
+    HEADER_FIELD_NUMBER: _builtins.int
+    BEFORE_FIELD_NUMBER: _builtins.int
+    AFTER_FIELD_NUMBER: _builtins.int
+    INSTANCE_BEFORE_FIELD_NUMBER: _builtins.int
+    INSTANCE_AFTER_FIELD_NUMBER: _builtins.int
+    EFFECT_FIELD_NUMBER: _builtins.int
+    effect: _builtins.str
+    """Identifies the change and the fields above."""
+    @_builtins.property
+    def header(self) -> _common_pb2.ResponseHeader: ...
+    @_builtins.property
+    def before(self) -> Global___ServiceCalls: ...
+    @_builtins.property
+    def after(self) -> Global___ServiceCalls: ...
+    @_builtins.property
+    def instance_before(self) -> Global___DescribedInstance:
+        """The instance before and after the change, without `since_ms` and `failing_checks`; absent while it does not exist."""
+
+    @_builtins.property
+    def instance_after(self) -> Global___DescribedInstance: ...
+    def __init__(
+        self,
+        *,
+        header: _common_pb2.ResponseHeader | None = ...,
+        before: Global___ServiceCalls | None = ...,
+        after: Global___ServiceCalls | None = ...,
+        instance_before: Global___DescribedInstance | None = ...,
+        instance_after: Global___DescribedInstance | None = ...,
+        effect: _builtins.str = ...,
+    ) -> None: ...
+    _HasFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "before", b"before", "header", b"header", "instance_after", b"instance_after", "instance_before", b"instance_before"]  # noqa: Y015
+    def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["after", b"after", "before", b"before", "effect", b"effect", "header", b"header", "instance_after", b"instance_after", "instance_before", b"instance_before"]  # noqa: Y015
+    def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
+    def WhichOneof(self, oneof_group: _Never) -> None: ...
+
+Global___ChangeServiceResponse: _TypeAlias = ChangeServiceResponse  # noqa: Y015

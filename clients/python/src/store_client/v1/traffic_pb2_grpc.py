@@ -54,6 +54,16 @@ class TrafficStub:
                 request_serializer=store_dot_v1_dot_traffic__pb2.TrafficSubscribersRequest.SerializeToString,
                 response_deserializer=store_dot_v1_dot_traffic__pb2.TrafficSubscribersResponse.FromString,
                 _registered_method=True)
+        self.DescribeService = channel.unary_unary(
+                '/store.v1.Traffic/DescribeService',
+                request_serializer=store_dot_v1_dot_traffic__pb2.DescribeServiceRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_traffic__pb2.DescribeServiceResponse.FromString,
+                _registered_method=True)
+        self.ChangeService = channel.unary_unary(
+                '/store.v1.Traffic/ChangeService',
+                request_serializer=store_dot_v1_dot_traffic__pb2.ChangeServiceRequest.SerializeToString,
+                response_deserializer=store_dot_v1_dot_traffic__pb2.ChangeServiceResponse.FromString,
+                _registered_method=True)
 
 
 class TrafficServicer:
@@ -88,6 +98,23 @@ class TrafficServicer:
         context.set_details('Method not implemented!')
         raise NotImplementedError('Method not implemented!')
 
+    def DescribeService(self, request, context):
+        """Describes a service: which instances get its calls and why, its callers on all members, and the health and the
+        configuration versions of its instances. It needs read permission on the service, and leaves out the traffic policies
+        and entries that the caller may not read.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
+    def ChangeService(self, request, context):
+        """Previews an operator's change of a service, or makes it if it still has the previewed effect. Otherwise it fails with
+        ABORTED/VERSION_CONFLICT. It needs read permission on the service, and the permission of the same change in Discovery.
+        """
+        context.set_code(grpc.StatusCode.UNIMPLEMENTED)
+        context.set_details('Method not implemented!')
+        raise NotImplementedError('Method not implemented!')
+
 
 def add_TrafficServicer_to_server(servicer, server):
     rpc_method_handlers = {
@@ -110,6 +137,16 @@ def add_TrafficServicer_to_server(servicer, server):
                     servicer.Subscribers,
                     request_deserializer=store_dot_v1_dot_traffic__pb2.TrafficSubscribersRequest.FromString,
                     response_serializer=store_dot_v1_dot_traffic__pb2.TrafficSubscribersResponse.SerializeToString,
+            ),
+            'DescribeService': grpc.unary_unary_rpc_method_handler(
+                    servicer.DescribeService,
+                    request_deserializer=store_dot_v1_dot_traffic__pb2.DescribeServiceRequest.FromString,
+                    response_serializer=store_dot_v1_dot_traffic__pb2.DescribeServiceResponse.SerializeToString,
+            ),
+            'ChangeService': grpc.unary_unary_rpc_method_handler(
+                    servicer.ChangeService,
+                    request_deserializer=store_dot_v1_dot_traffic__pb2.ChangeServiceRequest.FromString,
+                    response_serializer=store_dot_v1_dot_traffic__pb2.ChangeServiceResponse.SerializeToString,
             ),
     }
     generic_handler = grpc.method_handlers_generic_handler(
@@ -220,6 +257,60 @@ class Traffic:
             '/store.v1.Traffic/Subscribers',
             store_dot_v1_dot_traffic__pb2.TrafficSubscribersRequest.SerializeToString,
             store_dot_v1_dot_traffic__pb2.TrafficSubscribersResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def DescribeService(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/store.v1.Traffic/DescribeService',
+            store_dot_v1_dot_traffic__pb2.DescribeServiceRequest.SerializeToString,
+            store_dot_v1_dot_traffic__pb2.DescribeServiceResponse.FromString,
+            options,
+            channel_credentials,
+            insecure,
+            call_credentials,
+            compression,
+            wait_for_ready,
+            timeout,
+            metadata,
+            _registered_method=True)
+
+    @staticmethod
+    def ChangeService(request,
+            target,
+            options=(),
+            channel_credentials=None,
+            call_credentials=None,
+            insecure=False,
+            compression=None,
+            wait_for_ready=None,
+            timeout=None,
+            metadata=None):
+        return grpc.experimental.unary_unary(
+            request,
+            target,
+            '/store.v1.Traffic/ChangeService',
+            store_dot_v1_dot_traffic__pb2.ChangeServiceRequest.SerializeToString,
+            store_dot_v1_dot_traffic__pb2.ChangeServiceResponse.FromString,
             options,
             channel_credentials,
             insecure,

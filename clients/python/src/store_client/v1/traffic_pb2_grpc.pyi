@@ -46,6 +46,15 @@ class TrafficStub:
     """Lists the clients on all members that subscribe to services through Subscriptions.Subscribe, by how much of a policy
     they apply. The caller needs write permission on the policies.
     """
+    DescribeService: _grpc.UnaryUnaryMultiCallable[_traffic_pb2.DescribeServiceRequest, _traffic_pb2.DescribeServiceResponse]
+    """Describes a service: which instances get its calls and why, its callers on all members, and the health and the
+    configuration versions of its instances. It needs read permission on the service, and leaves out the traffic policies
+    and entries that the caller may not read.
+    """
+    ChangeService: _grpc.UnaryUnaryMultiCallable[_traffic_pb2.ChangeServiceRequest, _traffic_pb2.ChangeServiceResponse]
+    """Previews an operator's change of a service, or makes it if it still has the previewed effect. Otherwise it fails with
+    ABORTED/VERSION_CONFLICT. It needs read permission on the service, and the permission of the same change in Discovery.
+    """
 
 @_typing.type_check_only
 class TrafficAsyncStub(TrafficStub):
@@ -59,6 +68,15 @@ class TrafficAsyncStub(TrafficStub):
     Subscribers: _aio.UnaryUnaryMultiCallable[_traffic_pb2.TrafficSubscribersRequest, _traffic_pb2.TrafficSubscribersResponse]  # type: ignore[assignment]
     """Lists the clients on all members that subscribe to services through Subscriptions.Subscribe, by how much of a policy
     they apply. The caller needs write permission on the policies.
+    """
+    DescribeService: _aio.UnaryUnaryMultiCallable[_traffic_pb2.DescribeServiceRequest, _traffic_pb2.DescribeServiceResponse]  # type: ignore[assignment]
+    """Describes a service: which instances get its calls and why, its callers on all members, and the health and the
+    configuration versions of its instances. It needs read permission on the service, and leaves out the traffic policies
+    and entries that the caller may not read.
+    """
+    ChangeService: _aio.UnaryUnaryMultiCallable[_traffic_pb2.ChangeServiceRequest, _traffic_pb2.ChangeServiceResponse]  # type: ignore[assignment]
+    """Previews an operator's change of a service, or makes it if it still has the previewed effect. Otherwise it fails with
+    ABORTED/VERSION_CONFLICT. It needs read permission on the service, and the permission of the same change in Discovery.
     """
 
 class TrafficServicer(metaclass=_abc_1.ABCMeta):
@@ -94,6 +112,27 @@ class TrafficServicer(metaclass=_abc_1.ABCMeta):
     ) -> _typing.Union[_traffic_pb2.TrafficSubscribersResponse, _abc.Awaitable[_traffic_pb2.TrafficSubscribersResponse]]:
         """Lists the clients on all members that subscribe to services through Subscriptions.Subscribe, by how much of a policy
         they apply. The caller needs write permission on the policies.
+        """
+
+    @_abc_1.abstractmethod
+    def DescribeService(
+        self,
+        request: _traffic_pb2.DescribeServiceRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_traffic_pb2.DescribeServiceResponse, _abc.Awaitable[_traffic_pb2.DescribeServiceResponse]]:
+        """Describes a service: which instances get its calls and why, its callers on all members, and the health and the
+        configuration versions of its instances. It needs read permission on the service, and leaves out the traffic policies
+        and entries that the caller may not read.
+        """
+
+    @_abc_1.abstractmethod
+    def ChangeService(
+        self,
+        request: _traffic_pb2.ChangeServiceRequest,
+        context: _ServicerContext,
+    ) -> _typing.Union[_traffic_pb2.ChangeServiceResponse, _abc.Awaitable[_traffic_pb2.ChangeServiceResponse]]:
+        """Previews an operator's change of a service, or makes it if it still has the previewed effect. Otherwise it fails with
+        ABORTED/VERSION_CONFLICT. It needs read permission on the service, and the permission of the same change in Discovery.
         """
 
 def add_TrafficServicer_to_server(servicer: TrafficServicer, server: _typing.Union[_grpc.Server, _aio.Server]) -> None: ...
