@@ -18,6 +18,7 @@ import dev.store.cli.error.ExitCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -34,7 +35,7 @@ class EventsCommandTest {
                 "8+0", page(0, event(2, "a"), event(2, "b")).setDroppedUntilMs(1_000));
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(
                 EventsGrpc.getListMethod(),
-                request -> pages.get(request.getBeforeRevision() + "+" + request.getSkip())
+                request -> Objects.requireNonNull(pages.get(request.getBeforeRevision() + "+" + request.getSkip()))
                         .build()))) {
             CommandRun all = CommandRun.against(member.endpoint()).run("events");
             CommandRun some = CommandRun.against(member.endpoint()).run("events", "--limit", "4", "-o", "json");

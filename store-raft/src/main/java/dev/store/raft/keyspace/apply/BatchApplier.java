@@ -406,7 +406,10 @@ final class BatchApplier {
     /** Like {@link #attachedKeys}, without the keys that an earlier command of this entry has detached. */
     List<ByteString> stillAttachedKeys(LeaseState lease) {
         return attachedKeys(lease).stream()
-                .filter(key -> records.get(key) instanceof KeyRecord stored && stored.leaseId() == lease.id())
+                .filter(key -> {
+                    KeyRecord stored = records.get(key);
+                    return stored != null && stored.leaseId() == lease.id();
+                })
                 .toList();
     }
 

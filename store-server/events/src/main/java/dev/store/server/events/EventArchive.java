@@ -33,10 +33,10 @@ final class EventArchive {
 
     private final ServerContext context;
     private final ArchiveView view;
-    private final OperatorChanges changes;
+    private final RetainedEvents changes;
     private final long retentionMs;
 
-    EventArchive(ServerContext context, ArchiveView view, OperatorChanges changes, Duration retention) {
+    EventArchive(ServerContext context, ArchiveView view, RetainedEvents changes, Duration retention) {
         this.context = context;
         this.view = view;
         this.changes = changes;

@@ -29,7 +29,7 @@ public final class EventsModule implements ServerModule {
 
     @Override
     public void open(ServerContext context, Ports ports) {
-        OperatorChanges changes = new OperatorChanges(
+        RetainedEvents changes = new RetainedEvents(
                 context.replica().history(),
                 view,
                 revision -> context.records()

@@ -34,11 +34,11 @@ final class EventsService implements BindableService {
     private static final int MAX_STREAMS = 1_000;
 
     private final ServerContext context;
-    private final OperatorChanges changes;
+    private final RetainedEvents changes;
     private final BulkReads reads;
     private final Set<EventStream> streams = ConcurrentHashMap.newKeySet();
 
-    EventsService(ServerContext context, OperatorChanges changes) {
+    EventsService(ServerContext context, RetainedEvents changes) {
         this.changes = changes;
         this.context = context;
         this.reads = new BulkReads(context.reads());

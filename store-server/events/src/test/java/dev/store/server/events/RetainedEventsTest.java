@@ -23,6 +23,7 @@ import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -40,16 +41,17 @@ class RetainedEventsTest {
     private static final String REF = "ref { service: 'shop' node: 'n' id: 'a' }";
     private static final String OPERATORS = "filter { retained_only: true all_namespaces: true }";
 
-    private TestCluster cluster;
+    private final List<TestCluster> started = new ArrayList<>();
 
     @AfterEach
     void stop() {
-        cluster.close();
+        started.forEach(TestCluster::close);
     }
 
     @Test
     void everyMemberFindsTheSameChangesBeforeAndAfterACompactionAndARestart(@TempDir Path directory) throws Exception {
-        TestCluster.Node node = start(directory, 3, Map.of()).follower();
+        TestCluster cluster = start(directory, 3, Map.of());
+        TestCluster.Node node = cluster.follower();
         node.discovery()
                 .register(parse(
                         "instance { service: 'shop' node: 'n' id: 'a' address: '127.0.0.1' }", RegisterRequest.class));
@@ -132,7 +134,8 @@ class RetainedEventsTest {
     }
 
     private TestCluster start(Path directory, int size, Map<String, String> settings) throws IOException {
-        cluster = TestCluster.start(directory, size, settings);
+        TestCluster cluster = TestCluster.start(directory, size, settings);
+        started.add(cluster);
         await("the feature level", () -> {
             cluster.leader().kv().put(parse("namespace: 'other' put { key: 'k' }", PutRequest.class));
             return cluster.leader().server().replica().featureLevel() == FeatureLevel.NEWEST;

@@ -83,42 +83,37 @@ class OnCallIT {
             Map<String, String> connection = RegionShell.connection(local);
             connection.put("STORE_TOKEN", "@" + directory.resolve("team.token"));
             StoreCommand team = shell.store(connection);
-            programs.add(team.start(
-                    team.newOutput(),
-                    "exec",
-                    "-n",
-                    "shop",
-                    "--entry",
-                    "pay/fees.yaml",
-                    "--as",
-                    "pay/vm-1/a",
-                    "--",
-                    "sleep",
-                    "900"));
-            programs.add(
-                    team.start(team.newOutput(), "service", "watch", "pay", "-n", "shop", "--token", "@cart.token"));
+            start(team, "exec -n shop --entry pay/fees.yaml --as pay/vm-1/a -- sleep 900");
+            start(team, "service watch pay -n shop --token @cart.token");
 
-            List<String> questions = block("docs/operations/on-call.md", "store events");
-
-            assertThat(run(team, questions.get(0)))
-                    .containsPattern("pay/fees.yaml .*a copy of version 1 in us, by token:admin .*autumn prices")
-                    .containsPattern("token:admin .*Instance a on vm-1 updated, weight 100 to 50")
-                    .doesNotContain("ledger");
-            Await.until(
-                    Await.TIMEOUT,
-                    Duration.ofMillis(500),
-                    "the subscribers",
-                    () -> Pattern.compile("(?s)pay/fees.yaml +1 \\(1 in us\\) +1 +\\S*vm-1/a.*token:cart")
-                            .matcher(run(team, questions.get(1)))
-                            .find());
-            assertThat(run(team, questions.get(1)))
-                    .containsPattern("vm-1 .*100 ?%")
-                    .containsPattern("db +critical .*pool exhausted");
-            assertThat(run(team, questions.get(2))).containsPattern("us +shop +configuration +fresh");
-            assertThat(run(team, "store status")).contains("link to us");
-
+            askTheQuestions(team);
             theGuidesScriptNotifiesAChat(eu, connection);
         }
+    }
+
+    private void start(StoreCommand store, String arguments) {
+        programs.add(store.start(store.newOutput(), arguments.split(" ", -1)));
+    }
+
+    private static void askTheQuestions(StoreCommand team) {
+        List<String> questions = block("docs/operations/on-call.md", "store events");
+
+        assertThat(run(team, questions.get(0)))
+                .containsPattern("pay/fees.yaml .*a copy of version 1 in us, by token:admin .*autumn prices")
+                .containsPattern("token:admin .*Instance a on vm-1 updated, weight 100 to 50")
+                .doesNotContain("ledger");
+        Await.until(
+                Await.TIMEOUT,
+                Duration.ofMillis(500),
+                "the subscribers",
+                () -> Pattern.compile("(?s)pay/fees.yaml +1 \\(1 in us\\) +1 +\\S*vm-1/a.*token:cart")
+                        .matcher(run(team, questions.get(1)))
+                        .find());
+        assertThat(run(team, questions.get(1)))
+                .containsPattern("vm-1 .*100 ?%")
+                .containsPattern("db +critical .*pool exhausted");
+        assertThat(run(team, questions.get(2))).containsPattern("us +shop +configuration +fresh");
+        assertThat(run(team, "store status")).contains("link to us");
     }
 
     private void theGuidesScriptNotifiesAChat(StoreCommand administrator, Map<String, String> team) throws IOException {

@@ -29,7 +29,11 @@ public record OperatorChanges(ServiceRegistry registry) {
             ServiceStanding after,
             Command command) {}
 
-    /** @param revision one that the view had reached before this call */
+    /**
+     * Derives the command for a change, and the state of the service after it.
+     *
+     * @param revision one that the view had reached before this call
+     */
     public Plan plan(Caller caller, ChangeServiceRequest request, long revision, long nowMs) {
         String service = InstanceRequests.name("service", request.getService());
         ServiceStanding before = ServiceStanding.of(registry.view(), caller.namespace(), service);

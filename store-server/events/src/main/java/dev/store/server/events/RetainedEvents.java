@@ -23,7 +23,7 @@ import java.util.function.LongConsumer;
  * holds the operators' changes of it in memory. The {@link EventArchive} stores them before that history is compacted, so the two parts meet
  * at the compaction revision. Until then they cause no write. Thread-safe; the methods can wait for the disk.
  */
-final class OperatorChanges {
+final class RetainedEvents {
     private static final int READ_BYTES = 256 << 10;
 
     private static final HistoryQuery QUERY = new HistoryQuery(
@@ -45,7 +45,7 @@ final class OperatorChanges {
     private long followed;
 
     /** @param awaitArchive returns once the archive's view has reached a revision */
-    OperatorChanges(History history, ArchiveView archive, LongConsumer awaitArchive) {
+    RetainedEvents(History history, ArchiveView archive, LongConsumer awaitArchive) {
         this.history = history;
         this.archive = archive;
         this.awaitArchive = awaitArchive;
