@@ -44,6 +44,10 @@ import dev.store.api.v1.TrafficExplainResponse;
 import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.UpdateCheckRequest;
 import dev.store.network.TcpProxy;
+import dev.store.raft.Caller;
+import dev.store.raft.Replica;
+import dev.store.raft.keyspace.FeatureLevel;
+import dev.store.server.kernel.records.RecordCommand;
 import dev.store.server.mesh.xds.resource.ResourceKind;
 import dev.store.server.mesh.xds.v3.AggregatedDiscoveryServiceGrpc;
 import dev.store.server.mesh.xds.v3.ClusterLoadAssignment;
@@ -89,6 +93,17 @@ final class Region implements AutoCloseable {
         this.name = name;
         this.cluster = TestCluster.start(directory, size, settings);
         this.door = TcpProxy.to(port());
+        awaitNewestLevel();
+    }
+
+    /** A new cluster reaches its feature level only with an entry after the leader has polled the members. Moved homes need that level. */
+    private void awaitNewestLevel() {
+        TestCluster.await("the feature level", () -> {
+            Replica replica = cluster.leader().server().replica();
+            var _ = replica.propose(RecordCommand.by(Caller.job("test")).build())
+                    .join();
+            return replica.featureLevel() == FeatureLevel.NEWEST;
+        });
     }
 
     int port() {
