@@ -41,7 +41,7 @@ class CallerRulesTest {
                         "PeerCallbackService.java",
                         "RegionReport.java",
                         "RolloutStatusCollector.java",
-                        "SubscriberSurvey.java");
+                        "TrafficPeerService.java");
     }
 
     private static List<String> filesWith(Pattern pattern) throws IOException {
