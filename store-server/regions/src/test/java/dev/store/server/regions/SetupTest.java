@@ -2,6 +2,7 @@ package dev.store.server.regions;
 
 import static dev.store.server.testing.ConfigMessages.refused;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.protobuf.ByteString;
@@ -353,7 +354,7 @@ class SetupTest extends TwoRegions {
     }
 
     @Test
-    void changeOfAPolicyKeepsAnActiveFailoverOrSaysThatItEnds() {
+    void changeOfAPolicyCannotEndAnActiveFailover() {
         eu.register("spare", "1", "10.0.0.3");
         SetupItem spare = policy("spare").toBuilder()
                 .setPolicy(ServicePolicy.newBuilder().addStandbyFor("pay"))
@@ -369,10 +370,12 @@ class SetupTest extends TwoRegions {
         assertThat(eu.addresses(eu.query("pay"))).containsExactly("10.0.0.3");
         TestCluster.await(
                 "the stored failover",
-                () -> as("root")
-                        .plan(wanted(policy("pay")).build())
-                        .getWarningsList()
-                        .toString()
-                        .contains("ends that failover"));
+                () -> catchThrowable(() -> as("root").plan(wanted(policy("pay")).build())) != null);
+
+        for (String service : List.of("pay", "spare")) {
+            assertThatThrownBy(() -> apply(as("root"), wanted(policy(service))))
+                    .hasMessageContaining("the callers of pay get the instances of");
+        }
+        assertThat(eu.addresses(eu.query("pay"))).containsExactly("10.0.0.3");
     }
 }

@@ -2,6 +2,8 @@ package dev.store.server.discovery.failover;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.ServiceFailover;
@@ -9,6 +11,7 @@ import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.SetupChange;
 import dev.store.api.v1.SetupItem;
 import dev.store.api.v1.SetupKind;
+import dev.store.api.v1.SubsetFailover;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
@@ -18,6 +21,7 @@ import dev.store.raft.v1.ServiceRecord;
 import dev.store.server.discovery.regions.FailoverTargets;
 import dev.store.server.discovery.regions.RegionNames;
 import dev.store.server.discovery.request.InstanceRequests;
+import dev.store.server.discovery.view.FailoverMoves;
 import dev.store.server.keys.setup.ItemId;
 import dev.store.server.keys.setup.SetupDraft;
 import dev.store.server.keys.setup.SetupPart;
@@ -121,16 +125,41 @@ public record PolicySetup(FailoverTargets targets) implements SetupPart {
                             isBlank(change.getAfter())
                                     ? ServiceRecord.getDefaultInstance()
                                     : FailoverController.record(policy, active));
-            if (!active.getTarget().isEmpty() && !policy.getFailoverList().contains(active.getTarget())) {
-                draft.warn(List.of(id + ": callers get the instances of " + active.getTarget()
-                        + " now, and the change ends that failover"));
-            }
+            requireKeepsTargetsInUse(draft, change, active);
             List<String> doubtful = policy.getFailoverList().stream()
                     .filter(target -> !agrees(draft, target, id))
                     .toList();
             draft.warn(targets.problems(
                     id.namespace(), id.name(), withFailover(policy, doubtful).build()));
         }
+    }
+
+    /** A pipeline applies a file without knowing of an incident, so it must not take the callers' instances away. */
+    private static void requireKeepsTargetsInUse(SetupDraft draft, SetupChange change, ServiceFailover active) {
+        ItemId id = ItemId.of(change);
+        ServicePolicy policy = change.getAfter().getPolicy();
+        for (SubsetFailover move : FailoverMoves.of(active).values()) {
+            if (!move.getTarget().isEmpty() && !policy.getFailoverList().contains(move.getTarget())) {
+                throw inUse(id, id.name(), move.getTarget(), "failover");
+            }
+        }
+        for (String other : change.getBefore().getPolicy().getStandbyForList()) {
+            ServiceFailover theirs = draft.record(new ItemId(id.kind(), id.namespace(), other), ServiceRecord.parser())
+                    .getFailover();
+            if (!policy.getStandbyForList().contains(other)
+                    && FailoverMoves.of(theirs).values().stream()
+                            .anyMatch(move -> id.name().equals(RegionNames.standby(move.getTarget())))) {
+                throw inUse(id, other, id.name(), "standby-for");
+            }
+        }
+    }
+
+    private static StoreException inUse(ItemId id, String service, String target, String setting) {
+        return new StoreException(
+                ErrorCode.UNSAFE_CHANGE,
+                id + ": the callers of " + service + " get the instances of " + target
+                        + " now, and would lose them; wait until they have returned," + " or change the option --"
+                        + setting + " with \"store service policy " + id.name() + " -n " + id.namespace() + "\"");
     }
 
     /** Whether the target is a standby that accepts the service once the plan is applied. */
