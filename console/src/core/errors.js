@@ -46,7 +46,9 @@ const WORDINGS = {
         Boolean(value) &&
         `Nothing was changed, because ${/version of (.*)/.exec(subject)?.[1] ?? "this item"} has changed meanwhile.`,
     PERMISSION_DENIED: ({ subject, expected }) =>
-        subject.endsWith(" may not do this") && `You may not do this. Ask an administrator for ${expected}.`,
+        subject.endsWith(" may not do this")
+            ? `You may not do this. Ask an administrator for ${expected}.`
+            : / may not /.test(subject) && `You${subject.slice(subject.indexOf(" may not "))}.`,
     QUOTA_EXCEEDED: ({ subject, error: { metadata } }) => {
         const [, what, namespace] = /^(.*) of namespace "(.*)"$/.exec(subject) ?? [];
         return (

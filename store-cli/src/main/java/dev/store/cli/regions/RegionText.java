@@ -105,11 +105,11 @@ public final class RegionText {
         }
         status.getHomeProblemsList().forEach(problem -> notes.add(problem.getText()));
         if (status.getEvacuated()) {
-            notes.add("this region is evacuated; services that stay here for lack of a failover policy: "
-                    + status.getWithoutFailover()
-                    + (status.getWithoutFailoverNamesCount() == 0
+            notes.add("this region is evacuated"
+                    + (status.getWithoutFailover() == 0
                             ? ""
-                            : " (" + String.join(", ", status.getWithoutFailoverNamesList()) + ")"));
+                            : "; services that stay here for lack of a failover policy: " + status.getWithoutFailover()
+                                    + " (" + String.join(", ", status.getWithoutFailoverNamesList()) + ")"));
         }
         for (FailoverStatus service : status.getFailoversList()) {
             String namespace = "namespace " + service.getNamespace() + ": ";

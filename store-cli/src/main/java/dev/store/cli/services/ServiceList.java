@@ -31,6 +31,7 @@ final class ServiceList extends CallCommand {
             .number("DRAINING", "draining", ServiceSummary::getDraining)
             .field((json, service) -> json.field("protected", service.getProtected()))
             .cell("PROTECTED", service -> service.getProtected() ? "yes" : "")
+            .text("FAILOVER", "failover", service -> service.getFailover().getTarget())
             .number("CHANGED", "last_change_revision", ServiceSummary::getLastChangeRevision);
 
     @Parameters(index = "0", arity = "0..1", paramLabel = "PREFIX", description = "List only names with this prefix.")

@@ -11,6 +11,7 @@ import dev.store.api.client.StoreClient;
 import dev.store.api.discovery.BalancerOptions;
 import dev.store.api.discovery.ServiceBalancer;
 import dev.store.api.error.ErrorCode;
+import dev.store.api.v1.ChangeServiceRequest;
 import dev.store.api.v1.EvacuateRequest;
 import dev.store.api.v1.FailoverStatus;
 import dev.store.api.v1.ForgetServiceRequest;
@@ -19,6 +20,7 @@ import dev.store.api.v1.OutlierPolicy;
 import dev.store.api.v1.ResolveResponse;
 import dev.store.api.v1.ServicePolicy;
 import dev.store.api.v1.ServiceSummary;
+import dev.store.api.v1.TrafficGrpc;
 import dev.store.api.v1.WatchServicesRequest;
 import dev.store.api.v1.WatchServicesResponse;
 import java.io.IOException;
@@ -32,6 +34,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -187,6 +190,33 @@ class RegionFailoverTest extends TwoRegions {
         eu.policy("pay", to("us").setDefaultVersion("1"));
 
         eu.awaitCalled("pay", "10.2.0.1");
+    }
+
+    @Test
+    void theDryRunOfADrainNamesATargetThatIsInDoubt() {
+        runInBoth("pay");
+        eu.policy("pay", to("us"));
+        InstanceState only = eu.discovery().resolve(eu.query("pay").build()).getInstances(0);
+        ChangeServiceRequest drain = ChangeServiceRequest.newBuilder()
+                .setNamespace(eu.namespace)
+                .setService("pay")
+                .setNode(only.getInstance().getNode())
+                .setId("1")
+                .setAction(ChangeServiceRequest.Action.ACTION_DRAIN)
+                .setDryRun(true)
+                .build();
+        Supplier<List<String>> problems = () -> TrafficGrpc.newBlockingStub(eu.channel())
+                .changeService(drain)
+                .getAfter()
+                .getProblemsList();
+        await("a trusted copy", () -> problems.get().isEmpty());
+
+        us.regions().evacuate(EvacuateRequest.newBuilder().setEvacuated(true).build());
+        try {
+            await("the doubt", () -> problems.get().equals(List.of("calls go to us, but it is evacuated")));
+        } finally {
+            us.regions().evacuate(EvacuateRequest.getDefaultInstance());
+        }
     }
 
     @Test

@@ -16,6 +16,9 @@ import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.InstanceState;
 import dev.store.api.v1.ReadOptions;
 import dev.store.api.v1.ServiceCaller;
+import dev.store.api.v1.ServiceCalls;
+import dev.store.api.v1.TrafficSubscribersRequest;
+import dev.store.api.v1.TrafficSupport;
 import dev.store.raft.Caller;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.PermissionSet;
@@ -60,9 +63,16 @@ final class ServiceReports {
     private final DiscoveryModule discovery;
     private final TrafficPolicies policies;
     private final ServiceClients clients;
+    private final SubscriberSurvey survey;
     private final ServerContext context;
 
-    ServiceReports(DiscoveryModule discovery, TrafficPolicies policies, ServiceClients clients, ServerContext context) {
+    ServiceReports(
+            DiscoveryModule discovery,
+            TrafficPolicies policies,
+            ServiceClients clients,
+            SubscriberSurvey survey,
+            ServerContext context) {
+        this.survey = survey;
         this.discovery = discovery;
         this.policies = policies;
         this.clients = clients;
@@ -84,12 +94,45 @@ final class ServiceReports {
                         caller,
                         revision -> describeCalls(caller, service)
                                 .setHeader(context.headers().at(revision)))
+                .thenCompose(response -> withIgnoredPolicy(caller, service, response))
                 .thenCompose(response -> clients.all(ServiceClientsRequest.newBuilder()
                                 .setNamespace(caller.namespace())
                                 .setService(service)
                                 .setAtLeastRevision(response.getHeader().getRevision())
                                 .build())
                         .thenApply(found -> withClients(caller, service, found, response)));
+    }
+
+    /** The shares are those of the callers that apply the traffic policy. */
+    private CompletableFuture<DescribeServiceResponse.Builder> withIgnoredPolicy(
+            Caller caller, String service, DescribeServiceResponse.Builder response) {
+        if (policies.policy(caller.namespace(), service) == null) {
+            return CompletableFuture.completedFuture(response);
+        }
+        TrafficSubscribersRequest request = TrafficSubscribersRequest.newBuilder()
+                .setNamespace(caller.namespace())
+                .addServices(service)
+                .build();
+        return survey.all(request).thenApply(found -> {
+            found.getGroupsList().stream()
+                    .filter(group -> group.getSupport() == TrafficSupport.TRAFFIC_SUPPORT_NONE)
+                    .forEach(group -> response.getCallsBuilder()
+                            .addNotes("callers that ignore the traffic policy, and so the shares of its routes: "
+                                    + group.getCount()));
+            return response;
+        });
+    }
+
+    /** A copy lists its instances as healthy even if their region is down, so the calls name the targets that are in doubt. */
+    private ServiceCalls calls(Caller caller, String service, CallShares shares, ServiceStanding standing) {
+        ServiceCalls.Builder calls = shares.calls(discovery.regions().isEvacuated()).toBuilder();
+        new ServiceAlternatives(discovery.view(), discovery.regions())
+                .of(caller.namespace(), service, standing).stream()
+                        .filter(target ->
+                                target.getInUse() && !target.getProblem().isEmpty())
+                        .forEach(target ->
+                                calls.addProblems("calls go to " + target.getName() + ", but " + target.getProblem()));
+        return calls.build();
     }
 
     private ServiceRoutes routes(Caller caller, String service) {
@@ -107,7 +150,7 @@ final class ServiceReports {
         CallShares shares = new CallShares(routes, standing);
         DescribeServiceResponse.Builder response = DescribeServiceResponse.newBuilder()
                 .setRegion(discovery.regions().own())
-                .setCalls(shares.calls(discovery.regions().isEvacuated()))
+                .setCalls(calls(caller, service, shares, standing))
                 .addAllAlternatives(new ServiceAlternatives(discovery.view(), discovery.regions())
                         .of(caller.namespace(), service, standing));
         ServiceSnapshot local = standing.snapshot();
@@ -211,10 +254,10 @@ final class ServiceReports {
         ServiceRoutes routes = routes(caller, plan.service());
         CallShares before = new CallShares(routes, plan.before());
         CallShares after = new CallShares(routes, plan.after());
-        boolean evacuated = discovery.regions().isEvacuated();
+
         ChangeServiceResponse.Builder response = ChangeServiceResponse.newBuilder()
-                .setBefore(before.calls(evacuated))
-                .setAfter(after.calls(evacuated));
+                .setBefore(calls(caller, plan.service(), before, plan.before()))
+                .setAfter(calls(caller, plan.service(), after, plan.after()));
         Hasher effect = Hashing.sha256().newHasher().putInt(request.getActionValue());
         LiveInstance instance = plan.instance();
         ServiceSnapshot deleted = instance == null ? plan.before().snapshot() : null;

@@ -72,7 +72,7 @@ public final class TrafficModule implements ServerModule {
         ports.topics().add(SubscriptionCommand.CommandCase.TRAFFIC, service.topic());
         addCallers(ServiceClients.subscribers(ports.topics().clients()));
         ServiceClients clients = new ServiceClients(callers, versions, context);
-        ports.grpc().add(service.bound(new ServiceReports(discovery, policies, clients, context)));
+        ports.grpc().add(service.bound(new ServiceReports(discovery, policies, clients, survey, context)));
         ports.grpc().addInternal(new TrafficPeerService(survey, clients));
     }
 

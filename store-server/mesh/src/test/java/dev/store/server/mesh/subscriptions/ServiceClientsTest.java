@@ -12,6 +12,7 @@ import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.ConfigSubscription;
+import dev.store.api.v1.ConfigType;
 import dev.store.api.v1.DescribeServiceRequest;
 import dev.store.api.v1.DescribeServiceResponse;
 import dev.store.api.v1.ReadOptions;
@@ -87,6 +88,28 @@ class ServiceClientsTest {
         } finally {
             proxy.disconnect();
         }
+    }
+
+    @Test
+    void theCallersThatIgnoreATrafficPolicyAreCounted() throws Exception {
+        connect(1, SubscribeCall.service(1, CLUSTER.namespace(), "shop"));
+        assertThat(describe(shop -> shop.getCallerCount() == 1).getCalls().getNotesList())
+                .noneMatch(note -> note.contains("ignore"));
+
+        var _ = ConfigGrpc.newBlockingStub(CLUSTER.get().node(0).channel())
+                .publish(ConfigPublishRequest.newBuilder()
+                        .addDrafts(ConfigDraft.newBuilder()
+                                .setKey(ConfigKey.newBuilder()
+                                        .setGroup("store.traffic")
+                                        .setName("shop"))
+                                .setType(ConfigType.CONFIG_TYPE_YAML)
+                                .setContent(ByteString.copyFromUtf8("service: shop")))
+                        .build());
+
+        assertThat(describe(shop -> shop.getCalls().getNotesList().toString().contains("ignore"))
+                        .getCalls()
+                        .getNotesList())
+                .contains("callers that ignore the traffic policy, and so the shares of its routes: 1");
     }
 
     @Test
