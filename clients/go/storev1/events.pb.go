@@ -46,6 +46,7 @@ const (
 	// A lock, semaphore, election, barrier or latch.
 	EventKind_EVENT_KIND_LOCK EventKind = 6
 	// A user, a role, a token, a quota or the enforcement mode. These events are in the namespace "default".
+	// The deletion of a namespace has this kind too, and is in that namespace.
 	EventKind_EVENT_KIND_ACCESS EventKind = 7
 	// A link, an import, the home of a group, or the evacuation of this region. It needs READ on CLUSTER. Links and
 	// evacuations are in the namespace "default".
@@ -229,14 +230,14 @@ type ChangeEvent struct {
 	// Which part of the named thing changed; empty for the thing itself. SERVICE: "instance" or "policy". CONFIG: "schema",
 	// "retention" or "rule", where the name GROUP/ means the whole group. REGION: "link", "import", "home" or "evacuation".
 	// LOCK: "barrier" or "latch". ACCESS: "user", "role",
-	// "token", "quota" or "mode". A change request is CONFIG with the part "request", and has the name of its first target.
+	// "token", "quota", "mode" or "namespace". A change request is CONFIG with the part "request", and has the name of its first target.
 	Part string `protobuf:"bytes,8,opt,name=part,proto3" json:"part,omitempty"`
 	// What happened, for people, such as "Instance pay-1 is draining". The wording can change.
 	Summary string `protobuf:"bytes,14,opt,name=summary,proto3" json:"summary,omitempty"`
 	// Why it happened: the comment of a change, the cause of a failover, or the output of a failing check. It can be empty.
 	Reason string `protobuf:"bytes,15,opt,name=reason,proto3" json:"reason,omitempty"`
 	// It is an operator's change, which outlasts the history: any event of CONFIG, TRAFFIC, ACCESS or REGION, a service's
-	// policy, failover or deletion, or an operator's drain or weight.
+	// policy, failover or deletion, or an operator's drain, weight or deregistration.
 	Retained bool `protobuf:"varint,16,opt,name=retained,proto3" json:"retained,omitempty"`
 	// Types that are valid to be assigned to Details:
 	//
@@ -650,8 +651,10 @@ type ListEventsResponse struct {
 	Truncated bool `protobuf:"varint,4,opt,name=truncated,proto3" json:"truncated,omitempty"`
 	// If not 0, the search has passed operators' changes that were deleted for lack of room, the last of them at this time.
 	DroppedUntilMs int64 `protobuf:"varint,5,opt,name=dropped_until_ms,json=droppedUntilMs,proto3" json:"dropped_until_ms,omitempty"`
-	unknownFields  protoimpl.UnknownFields
-	sizeCache      protoimpl.SizeCache
+	// If not 0, the search has passed the start of the history, at this time. Of earlier events it finds only the retained ones.
+	CompactedUntilMs int64 `protobuf:"varint,6,opt,name=compacted_until_ms,json=compactedUntilMs,proto3" json:"compacted_until_ms,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *ListEventsResponse) Reset() {
@@ -715,6 +718,13 @@ func (x *ListEventsResponse) GetTruncated() bool {
 func (x *ListEventsResponse) GetDroppedUntilMs() int64 {
 	if x != nil {
 		return x.DroppedUntilMs
+	}
+	return 0
+}
+
+func (x *ListEventsResponse) GetCompactedUntilMs() int64 {
+	if x != nil {
+		return x.CompactedUntilMs
 	}
 	return 0
 }
@@ -1301,13 +1311,14 @@ const file_store_v1_events_proto_rawDesc = "" +
 	"\x05limit\x18\x03 \x01(\x05R\x05limit\x12'\n" +
 	"\x0fbefore_revision\x18\x04 \x01(\x03R\x0ebeforeRevision\x12\x12\n" +
 	"\x04skip\x18\x05 \x01(\x05R\x04skip\x12)\n" +
-	"\x04read\x18\x06 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\"\xef\x01\n" +
+	"\x04read\x18\x06 \x01(\v2\x15.store.v1.ReadOptionsR\x04read\"\x9d\x02\n" +
 	"\x12ListEventsResponse\x120\n" +
 	"\x06header\x18\x01 \x01(\v2\x18.store.v1.ResponseHeaderR\x06header\x12-\n" +
 	"\x06events\x18\x02 \x03(\v2\x15.store.v1.ChangeEventR\x06events\x120\n" +
 	"\x14next_before_revision\x18\x03 \x01(\x03R\x12nextBeforeRevision\x12\x1c\n" +
 	"\ttruncated\x18\x04 \x01(\bR\ttruncated\x12(\n" +
-	"\x10dropped_until_ms\x18\x05 \x01(\x03R\x0edroppedUntilMs\"\x88\x01\n" +
+	"\x10dropped_until_ms\x18\x05 \x01(\x03R\x0edroppedUntilMs\x12,\n" +
+	"\x12compacted_until_ms\x18\x06 \x01(\x03R\x10compactedUntilMs\"\x88\x01\n" +
 	"\x12WatchEventsRequest\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12-\n" +
 	"\x06filter\x18\x02 \x01(\v2\x15.store.v1.EventFilterR\x06filter\x12%\n" +

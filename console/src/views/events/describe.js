@@ -27,7 +27,7 @@ export const KINDS = [
         link(event, "locks", event.part ? {} : { lock: event.name }),
     ),
     kind("access", "EVENT_KIND_ACCESS", "Access", "shield", "access", (event) =>
-        href("access", event.part === "mode" ? {} : { tab: `${event.part}s` }),
+        href("access", ["mode", "namespace"].includes(event.part) ? {} : { tab: `${event.part}s` }),
     ),
     kind("regions", "EVENT_KIND_REGION", "Regions", "branch", "cluster", () => href("overview")),
 ];

@@ -8,7 +8,7 @@ import { KINDS } from "./describe.js";
 /** @typedef {Pick<ApiRequest<"events/watch">, "namespace" | "filter">} Selection */
 
 /** @typedef {{before: string, skip?: number}} Cursor where a page begins */
-/** @typedef {{events: ChangeEvent[], older?: Cursor, incomplete?: boolean, droppedUntilMs?: number}} Page */
+/** @typedef {{events: ChangeEvent[], older?: Cursor, incomplete?: boolean, droppedUntilMs?: number, compactedUntilMs?: number}} Page */
 
 /**
  * @param {Api<"ListEventsResponse">} response
@@ -17,7 +17,11 @@ import { KINDS } from "./describe.js";
  */
 export function pageOf(response, from) {
     const { events, truncated, next_before_revision: next } = response;
-    const page = { events, droppedUntilMs: Number(response.dropped_until_ms) };
+    const page = {
+        events,
+        droppedUntilMs: Number(response.dropped_until_ms),
+        compactedUntilMs: Number(response.compacted_until_ms),
+    };
     if (!truncated || events.length === 0) {
         return { ...page, incomplete: truncated, older: next === "0" ? undefined : { before: next } };
     }

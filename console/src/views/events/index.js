@@ -134,7 +134,7 @@ export default class EventsView extends View {
     }
 
     /** @param {Page} page */
-    #page({ events, older, incomplete, droppedUntilMs }) {
+    #page({ events, older, incomplete, droppedUntilMs, compactedUntilMs }) {
         const list = eventList("Events", events, { namespaces: Boolean(this.params.all), exact: true });
         const cut = notice("warning", "A revision has too many changes to list them all.");
         const dropped = droppedUntilMs
@@ -150,6 +150,7 @@ export default class EventsView extends View {
             <a class="button small" href=${hrefWith({ ...FIRST_PAGE, ...older })}>Older events</a>
         </div>`;
         return html`${events.length ? list : older ? nothing : this.#empty()} ${incomplete ? cut : nothing} ${dropped}
+        ${compactedUntilMs ? notice("info", `Until ${new Date(compactedUntilMs).toLocaleString()}, only the operators' changes are kept.`) : nothing}
         ${older ? footer : nothing}`;
     }
 

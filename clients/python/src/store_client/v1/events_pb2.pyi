@@ -50,7 +50,9 @@ class _EventKindEnumTypeWrapper(_enum_type_wrapper._EnumTypeWrapper[_EventKind.V
     EVENT_KIND_LOCK: _EventKind.ValueType  # 6
     """A lock, semaphore, election, barrier or latch."""
     EVENT_KIND_ACCESS: _EventKind.ValueType  # 7
-    """A user, a role, a token, a quota or the enforcement mode. These events are in the namespace "default"."""
+    """A user, a role, a token, a quota or the enforcement mode. These events are in the namespace "default".
+    The deletion of a namespace has this kind too, and is in that namespace.
+    """
     EVENT_KIND_REGION: _EventKind.ValueType  # 8
     """A link, an import, the home of a group, or the evacuation of this region. It needs READ on CLUSTER. Links and
     evacuations are in the namespace "default".
@@ -73,7 +75,9 @@ EVENT_KIND_TRAFFIC: EventKind.ValueType  # 5
 EVENT_KIND_LOCK: EventKind.ValueType  # 6
 """A lock, semaphore, election, barrier or latch."""
 EVENT_KIND_ACCESS: EventKind.ValueType  # 7
-"""A user, a role, a token, a quota or the enforcement mode. These events are in the namespace "default"."""
+"""A user, a role, a token, a quota or the enforcement mode. These events are in the namespace "default".
+The deletion of a namespace has this kind too, and is in that namespace.
+"""
 EVENT_KIND_REGION: EventKind.ValueType  # 8
 """A link, an import, the home of a group, or the evacuation of this region. It needs READ on CLUSTER. Links and
 evacuations are in the namespace "default".
@@ -358,7 +362,7 @@ class ChangeEvent(_message.Message):
     """Which part of the named thing changed; empty for the thing itself. SERVICE: "instance" or "policy". CONFIG: "schema",
     "retention" or "rule", where the name GROUP/ means the whole group. REGION: "link", "import", "home" or "evacuation".
     LOCK: "barrier" or "latch". ACCESS: "user", "role",
-    "token", "quota" or "mode". A change request is CONFIG with the part "request", and has the name of its first target.
+    "token", "quota", "mode" or "namespace". A change request is CONFIG with the part "request", and has the name of its first target.
     """
     summary: _builtins.str
     """What happened, for people, such as "Instance pay-1 is draining". The wording can change."""
@@ -366,7 +370,7 @@ class ChangeEvent(_message.Message):
     """Why it happened: the comment of a change, the cause of a failover, or the output of a failing check. It can be empty."""
     retained: _builtins.bool
     """It is an operator's change, which outlasts the history: any event of CONFIG, TRAFFIC, ACCESS or REGION, a service's
-    policy, failover or deletion, or an operator's drain or weight.
+    policy, failover or deletion, or an operator's drain, weight or deregistration.
     """
     @_builtins.property
     def key(self) -> Global___ChangeEvent.KeyDetails:
@@ -516,6 +520,7 @@ class ListEventsResponse(_message.Message):
     NEXT_BEFORE_REVISION_FIELD_NUMBER: _builtins.int
     TRUNCATED_FIELD_NUMBER: _builtins.int
     DROPPED_UNTIL_MS_FIELD_NUMBER: _builtins.int
+    COMPACTED_UNTIL_MS_FIELD_NUMBER: _builtins.int
     next_before_revision: _builtins.int
     """The `before_revision` of the next page; 0 if there are no older events."""
     truncated: _builtins.bool
@@ -525,6 +530,8 @@ class ListEventsResponse(_message.Message):
     """
     dropped_until_ms: _builtins.int
     """If not 0, the search has passed operators' changes that were deleted for lack of room, the last of them at this time."""
+    compacted_until_ms: _builtins.int
+    """If not 0, the search has passed the start of the history, at this time. Of earlier events it finds only the retained ones."""
     @_builtins.property
     def header(self) -> _common_pb2.ResponseHeader: ...
     @_builtins.property
@@ -541,10 +548,11 @@ class ListEventsResponse(_message.Message):
         next_before_revision: _builtins.int = ...,
         truncated: _builtins.bool = ...,
         dropped_until_ms: _builtins.int = ...,
+        compacted_until_ms: _builtins.int = ...,
     ) -> None: ...
     _HasFieldArgType: _TypeAlias = _typing.Literal["header", b"header"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["dropped_until_ms", b"dropped_until_ms", "events", b"events", "header", b"header", "next_before_revision", b"next_before_revision", "truncated", b"truncated"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["compacted_until_ms", b"compacted_until_ms", "dropped_until_ms", b"dropped_until_ms", "events", b"events", "header", b"header", "next_before_revision", b"next_before_revision", "truncated", b"truncated"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
     def WhichOneof(self, oneof_group: _Never) -> None: ...
 

@@ -28,6 +28,7 @@ record EventSearch(List<ChangeEvent> events, long revision, List<String> warning
         ListEventsRequest.Builder request = first.toBuilder();
         long revision = 0;
         long droppedUntilMs = 0;
+        long compactedUntilMs = 0;
         boolean more = true;
         // One more than the limit shows that there are older events.
         while (more && found.size() <= limit) {
@@ -44,6 +45,7 @@ record EventSearch(List<ChangeEvent> events, long revision, List<String> warning
                     .filter(event -> event.getRevision() > after)
                     .forEach(found::add);
             droppedUntilMs = Math.max(droppedUntilMs, page.getDroppedUntilMs());
+            compactedUntilMs = Math.max(compactedUntilMs, page.getCompactedUntilMs());
             if (page.getTruncated() && page.getEventsCount() > 0) {
                 long before = page.getEvents(0).getRevision() + 1;
                 request.setSkip(
@@ -59,9 +61,8 @@ record EventSearch(List<ChangeEvent> events, long revision, List<String> warning
         }
         if (found.size() > limit && limit > 0) {
             warnings.add("these are the latest " + limit + " events; for older ones, use --since or --limit");
-        } else if (droppedUntilMs != 0 && limit > 0) {
-            warnings.add("some changes until " + Text.time(droppedUntilMs)
-                    + " are missing, because there were too many to keep");
+        } else if (limit > 0) {
+            warnings.addAll(missing(droppedUntilMs, compactedUntilMs));
         }
         return new EventSearch(
                 found.stream()
@@ -70,5 +71,18 @@ record EventSearch(List<ChangeEvent> events, long revision, List<String> warning
                         .toList(),
                 revision,
                 warnings);
+    }
+
+    private static List<String> missing(long droppedUntilMs, long compactedUntilMs) {
+        List<String> warnings = new ArrayList<>();
+        if (droppedUntilMs != 0) {
+            warnings.add("some changes until " + Text.time(droppedUntilMs)
+                    + " are missing, because there were too many to keep");
+        }
+        if (compactedUntilMs != 0) {
+            warnings.add("until " + Text.time(compactedUntilMs)
+                    + ", only the operators' changes are kept, because that history was compacted");
+        }
+        return warnings;
     }
 }

@@ -159,10 +159,7 @@ public final class EventsCommand extends CallCommand {
     /** The operators' changes outlast the history. */
     private void catchUp(BlockingClient client, ListEventsRequest request) throws IOException {
         EventSearch missed = EventSearch.run(client, request, MAX_LIMIT, printed);
-        if (!request.getFilter().getRetainedOnly()) {
-            warn("the history after revision " + printed
-                    + " was compacted, so the applications' changes in it are missing");
-        }
+
         missed.warnings().forEach(this::warn);
         printLines(missed.events(), missed.revision());
     }

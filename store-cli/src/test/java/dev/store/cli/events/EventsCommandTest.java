@@ -32,7 +32,10 @@ class EventsCommandTest {
                 "0+0", page(9, event(9, "d"), event(9, "e")).setTruncated(true),
                 "10+2", page(9, event(9, "f")).setTruncated(true),
                 "10+3", page(8, event(9, "g"), event(8, "c")),
-                "8+0", page(0, event(2, "a"), event(2, "b")).setDroppedUntilMs(1_000));
+                "8+0",
+                        page(0, event(2, "a"), event(2, "b"))
+                                .setDroppedUntilMs(1_000)
+                                .setCompactedUntilMs(2_000));
         try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(
                 EventsGrpc.getListMethod(),
                 request -> Objects.requireNonNull(pages.get(request.getBeforeRevision() + "+" + request.getSkip()))
@@ -41,7 +44,7 @@ class EventsCommandTest {
             CommandRun some = CommandRun.against(member.endpoint()).run("events", "--limit", "4", "-o", "json");
 
             assertThat(names(all)).isEqualTo("abcdefg");
-            assertThat(all.err()).contains("until 1970-01-01T00:00:01Z are missing");
+            assertThat(all.err()).contains("until 1970-01-01T00:00:01Z are missing", "00:00:02Z, only the operators");
             assertThat(some.out()).contains("\"complete\":false").doesNotContain("g/c");
             assertThat(some.err()).contains("the latest 4 events");
         }

@@ -59,7 +59,9 @@ public enum RecordKind {
     ZNODE_CHILDREN('Y'),
     /** The operations of the last ZooKeeper multi with several changes: no parts. */
     ZNODE_MULTI('M'),
-    /** An empty record that is written to create a first revision, for clients that treat revision 0 as none. */
+    /** An empty record that is written to create a first revision, for clients that treat revision 0 as none: no parts.
+     * With the name of its namespace as a part, it is written and removed at once, to leave the namespace's deletion in the history.
+     */
     ORIGIN('e'),
     /** What a namespace copies from another region: region. */
     REGION_IMPORT('I'),

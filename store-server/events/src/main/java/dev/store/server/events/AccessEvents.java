@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Decodes the records of access control into events. It copies names and roles, and never a hash. */
 final class AccessEvents {
@@ -85,6 +86,11 @@ final class AccessEvents {
         return named(change, "quota")
                 .setSummary(FieldChanges.of(
                         before, QuotaRecord.parseFrom(change.value()).getQuota()));
+    }
+
+    /** Returns null unless the record announces the deletion of its namespace. */
+    static ChangeEvent.@Nullable Builder namespace(StoredChange change) {
+        return change.isDelete() && change.key().size() > 1 ? named(change, "namespace") : null;
     }
 
     /** The event of a record whose key is its name. */

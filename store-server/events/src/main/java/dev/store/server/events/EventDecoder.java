@@ -39,6 +39,7 @@ final class EventDecoder {
             RecordKind.TOKEN,
             RecordKind.ROLE,
             RecordKind.QUOTA,
+            RecordKind.ORIGIN,
             RecordKind.ACCESS_MODE,
             RecordKind.REGION_LINK,
             RecordKind.REGION_IMPORT,
@@ -124,6 +125,7 @@ final class EventDecoder {
             case USER -> AccessEvents.user(change);
             case TOKEN -> AccessEvents.token(change);
             case ROLE -> AccessEvents.role(change);
+            case ORIGIN -> AccessEvents.namespace(change);
             case QUOTA -> AccessEvents.quota(change);
             case APPROVAL_RULE -> ConfigEvents.rule(change);
             case REGION_LINK -> RegionEvents.link(change);
@@ -132,7 +134,7 @@ final class EventDecoder {
             case EVACUATION -> RegionEvents.evacuation(change);
             case ACCESS_MODE -> AccessEvents.mode(change);
             // These records accompany one of the others, except logins, which belong in the audit log.
-            case HEARTBEAT, OVERRIDE, CONFIG_DELETED, VERSION_FLOORS, LOCK_OWNER, ORIGIN, LOGIN, KEYRING -> null;
+            case HEARTBEAT, OVERRIDE, CONFIG_DELETED, VERSION_FLOORS, LOCK_OWNER, LOGIN, KEYRING -> null;
             // The versions of a staged release have the events of a canary release.
             case CONFIG_RELEASE, CONFIG_RELEASE_STEP, CONFIG_USE -> null;
             case CHANGE_CONTENT, REGION_SYNC, EVENT -> null;

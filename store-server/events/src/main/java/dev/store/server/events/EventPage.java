@@ -82,6 +82,10 @@ final class EventPage {
         full = true;
     }
 
+    void passCompaction(long atMs) {
+        response.setCompactedUntilMs(atMs);
+    }
+
     void addGap(ChangeEvent gap) {
         if (gap.getNamespace().isEmpty() || selection.coversNamespace(gap)) {
             response.setDroppedUntilMs(Math.max(response.getDroppedUntilMs(), gap.getAtMs()));

@@ -152,6 +152,7 @@ final class EventSummary {
                 "Access control set to " + words(event.getAccess().getMode().getValueDescriptor());
             case "user" -> "User " + verb + withRoles;
             case "token" -> "Token " + (isDeletion(event) ? "revoked" : verb) + withRoles;
+            case "namespace" -> "Namespace " + verb;
             case "role" -> "Role " + verb;
             default -> "Quota " + verb;
         };

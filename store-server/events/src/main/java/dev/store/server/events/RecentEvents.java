@@ -26,6 +26,7 @@ final class RecentEvents {
 
     private static final int READ_BYTES = 256 << 10;
     private static final int FIRST_WINDOW = 16;
+    private static final HistoryQuery ANY_CHANGE = new HistoryQuery(Namespaces.EVERYTHING, true, true, false, 1, 1);
 
     /** A larger window is given up if it has more than one page of changes, because only its last changes may be needed. */
     private static final int MAX_DENSE_WINDOW = 512;
@@ -50,8 +51,13 @@ final class RecentEvents {
             long oldest = history.compactRevision() + 1;
             long last = filter.getSinceMs() == 0 ? oldest : firstRevisionAt(filter.getSinceMs());
             searchBackTo(last);
-            if (page.next() < last && last > history.compactRevision() + 1) {
-                page.searchedDownTo(1);
+            if (page.next() < last) {
+                long compactedMs = compactedUntilMs();
+                if (last > oldest || compactedMs < filter.getSinceMs()) {
+                    page.searchedDownTo(1);
+                } else {
+                    page.passCompaction(compactedMs);
+                }
             }
         } catch (StoreException e) {
             // A compaction during the search ends it early. The next page starts within the remaining history.
@@ -61,16 +67,27 @@ final class RecentEvents {
         }
     }
 
+    /** The time of the compaction revision, or of the next one that exists; 0 if the history is complete. */
+    private long compactedUntilMs() {
+        long compacted = history.compactRevision();
+        return compacted == 0
+                ? 0
+                : history.read(ANY_CHANGE, compacted, null, history.currentRevision()).revisions().stream()
+                        .mapToLong(revision -> revision.events().getFirst().atMs())
+                        .findFirst()
+                        .orElseGet(System::currentTimeMillis);
+    }
+
     /** The first revision of the remaining history at or after a time, by bisection. Timestamps never fall. */
     private long firstRevisionAt(long timeMs) {
-        HistoryQuery anyChange = new HistoryQuery(Namespaces.EVERYTHING, true, true, false, 1, 1);
+
         long low = history.compactRevision() + 1;
         long high = page.next() + 1;
         while (low < high) {
             long middle = low + (high - low) / 2;
             // An import can leave revisions out.
             List<RevisionEvents> found =
-                    history.read(anyChange, middle, null, high - 1).revisions();
+                    history.read(ANY_CHANGE, middle, null, high - 1).revisions();
             if (!found.isEmpty() && found.getFirst().events().getFirst().atMs() < timeMs) {
                 low = found.getFirst().revision() + 1;
             } else {

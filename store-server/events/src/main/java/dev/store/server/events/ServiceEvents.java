@@ -7,6 +7,8 @@ import dev.store.api.v1.EventKind;
 import dev.store.api.v1.HealthStatus;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.ServiceFailover;
+import dev.store.raft.access.AccessTable;
+import dev.store.raft.keyspace.KeyRecord;
 import dev.store.raft.v1.CheckRecord;
 import dev.store.raft.v1.InstanceRecord;
 import dev.store.raft.v1.ServiceRecord;
@@ -32,7 +34,9 @@ final class ServiceEvents {
                 change.event(EventKind.EVENT_KIND_SERVICE, key.get(0)).setPart("instance");
         ChangeEvent.InstanceDetails.Builder details =
                 details(key).setAddress(instance.getAddress()).setWeight(instance.getWeight());
-        if (!change.isDelete() && change.hasPrevious()) {
+        if (change.isDelete()) {
+            event.setRetained(isOperatorsRemoval(change, record));
+        } else if (change.hasPrevious()) {
             InstanceRecord previous = InstanceRecord.parseFrom(change.previous());
             Instance before = previous.getInstance();
             event.setRetained(!previous.getOverride().equals(record.getOverride()));
@@ -50,6 +54,21 @@ final class ServiceEvents {
             }
         }
         return event.setInstance(details);
+    }
+
+    /**
+     * Whether a removal is no routine of the instance's owner or of Store: another principal made it, or the instance was registered by hand,
+     * which means without a heartbeat, a registration id or an adapter.
+     */
+    private static boolean isOperatorsRemoval(StoredChange change, InstanceRecord removed) {
+        KeyRecord previous = change.change().previous();
+        String principal = change.change().by();
+        boolean byHand = removed.getInstance().getTtlMs() == 0
+                && removed.getRegistration().isEmpty()
+                && removed.getFromInterface().isEmpty();
+        return previous != null
+                && !principal.startsWith(AccessTable.SYSTEM_PREFIX)
+                && (byHand || !principal.equals(previous.modifiedBy()));
     }
 
     private static EventAction drainAction(boolean draining) {

@@ -73,6 +73,22 @@ class EventDecoderTest {
     }
 
     @Test
+    void aRemovalIsRetainedUnlessItIsRoutine() throws Exception {
+        ByteString key = Scope.records("prod").key(RecordKey.of(RecordKind.INSTANCE, "shop", "n", "a"));
+        KeyRecord byHand = record(InstanceRecord.getDefaultInstance(), 1);
+        KeyRecord ephemeral = record(TextFormat.parse("instance { ttl_ms: 1000 }", InstanceRecord.class), 1);
+
+        assertThat(List.of(
+                        new KeyEvent(key, 2, null, byHand, 0, ""),
+                        new KeyEvent(key, 2, null, ephemeral, 0, "token:operator"),
+                        new KeyEvent(key, 2, null, ephemeral, 0, ""),
+                        new KeyEvent(key, 2, null, ephemeral, 0, "system:lease")))
+                .extracting(removal ->
+                        Objects.requireNonNull(EventDecoder.decode(removal)).getRetained())
+                .containsExactly(true, true, false, false);
+    }
+
+    @Test
     void rulesAndEvacuationsAreOperatorsChanges() throws Exception {
         List<ChangeEvent> events = List.of(
                 decode(RecordKey.of(RecordKind.APPROVAL_RULE), ApprovalRuleRecord.class, null, ""),

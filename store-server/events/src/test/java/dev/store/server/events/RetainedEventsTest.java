@@ -11,9 +11,11 @@ import dev.store.api.v1.CompactRequest;
 import dev.store.api.v1.ConfigGrpc;
 import dev.store.api.v1.ConfigPublishRequest;
 import dev.store.api.v1.CreateTokenRequest;
+import dev.store.api.v1.DeleteNamespaceRequest;
 import dev.store.api.v1.EventsGrpc;
 import dev.store.api.v1.ListEventsRequest;
 import dev.store.api.v1.ListEventsResponse;
+import dev.store.api.v1.NamespacesGrpc;
 import dev.store.api.v1.PutRequest;
 import dev.store.api.v1.RegisterRequest;
 import dev.store.api.v1.SetPolicyRequest;
@@ -100,6 +102,10 @@ class RetainedEventsTest {
         long f = list(node, "filter { name_contains: 'g/f' }").getEvents(0).getAtMs();
         long l = list(node, "limit: 1").getEvents(0).getAtMs();
 
+        assertThat(list(node, "filter { since_ms: " + f + " }").getCompactedUntilMs())
+                .isEqualTo(f);
+        assertThat(list(node, "filter { since_ms: " + (f + 1) + " }").getCompactedUntilMs())
+                .isZero();
         for (String only : List.of("", "retained_only: true")) {
             assertThat(letters(node, only)).isEqualTo("lghijkfabcde");
             assertThat(letters(node, only + " principal_contains: 'aNA'")).isEqualTo("ghijkabcde");
@@ -109,6 +115,23 @@ class RetainedEventsTest {
             assertThat(letters(node, only + " since_ms: " + l)).isEqualTo("l");
             assertThat(letters(node, only + " until_ms: " + f)).isEqualTo("abcde");
         }
+    }
+
+    @Test
+    void theDeletionOfANamespaceIsOneEventEvenIfItHadOnlyKeys(@TempDir Path directory) throws Exception {
+        TestCluster.Node node = start(directory, 1, Map.of()).node(0);
+        DeleteNamespaceRequest request = parse("namespace: 'other'", DeleteNamespaceRequest.class);
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(NamespacesGrpc.newBlockingStub(node.channel())
+                            .delete(request)
+                            .getDone())
+                    .isTrue();
+        }
+
+        assertThat(list(node, OPERATORS).getEventsList())
+                .extracting(event -> event.getName() + ": " + event.getSummary())
+                .containsExactly("other: Namespace deleted");
     }
 
     @Test

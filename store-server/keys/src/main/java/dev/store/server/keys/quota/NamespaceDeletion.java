@@ -1,6 +1,7 @@
 package dev.store.server.keys.quota;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Empty;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
@@ -23,6 +24,7 @@ import dev.store.raft.v1.Command;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.quota.Namespaces;
 import dev.store.server.kernel.records.RecordCommand;
+import dev.store.server.kernel.records.Records;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -87,7 +89,10 @@ final class NamespaceDeletion {
 
     private CompletableFuture<DeleteNamespaceResponse> runFrom(int stage, long items) {
         if (stage == DeletionPlanner.STAGES.size()) {
-            return finish(items);
+            return finish(items)
+                    .thenCompose(response -> response.getDone() && response.getItems() > 0
+                            ? announce().thenApply(_ -> response)
+                            : CompletableFuture.completedFuture(response));
         }
         return read(view ->
                         DeletionPlanner.STAGES.get(stage).apply(new DeletionPlanner(context.replica(), view, caller)))
@@ -112,6 +117,17 @@ final class NamespaceDeletion {
                                 : runFrom(step.more() ? stage : stage + 1, total);
                     });
                 });
+    }
+
+    /** Leaves a change in the history from which the event feed learns of the deletion. The other commands look like any deletions. */
+    private CompletableFuture<?> announce() {
+        ByteString key = RecordKey.of(RecordKind.ORIGIN, namespace);
+        Records records = context.records();
+        return records.commit(RecordCommand.by(caller)
+                        .put(key, Empty.getDefaultInstance())
+                        .build())
+                .thenCompose(_ -> records.commitAndAwaitViews(
+                        RecordCommand.by(caller).delete(key).build()));
     }
 
     /** The quota goes only if the namespace is empty, so that it keeps limiting clients that still write. */
