@@ -12,7 +12,7 @@ public final class LeaseDigest {
 
     private LeaseDigest() {}
 
-    /** @param scopedKeys in ascending order */
+    /** The digest of scoped keys, which must be in ascending order. */
     public static ByteString of(List<ByteString> scopedKeys) {
         MessageDigest digest = sha256();
         for (ByteString key : scopedKeys) {
