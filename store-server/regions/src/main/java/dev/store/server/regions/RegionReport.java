@@ -64,15 +64,17 @@ final class RegionReport extends RegionPeerGrpc.RegionPeerImplBase {
         Optional<ReplicaInfo.MemberAddress> leader = info.members().stream()
                 .filter(member -> member.name().equals(info.leader()))
                 .findFirst();
-        CompletableFuture<RegionStatusResponse> status =
-                leader.isEmpty() || context.server().replica().isLeader()
-                        ? here(request)
-                        : ClusterSurvey.adapt(RegionPeerGrpc.newFutureStub(context.server()
-                                                .members()
-                                                .channel(leader.get().clientEndpoint()))
-                                        .withDeadlineAfter(LEADER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                                        .leaderStatus(request))
-                                .exceptionallyCompose(failure -> here(request));
+        // A dry run needs only replicated state, and an older leader would ignore it.
+        CompletableFuture<RegionStatusResponse> status = request.hasIfEvacuated()
+                        || leader.isEmpty()
+                        || context.server().replica().isLeader()
+                ? here(request)
+                : ClusterSurvey.adapt(RegionPeerGrpc.newFutureStub(context.server()
+                                        .members()
+                                        .channel(leader.get().clientEndpoint()))
+                                .withDeadlineAfter(LEADER_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+                                .leaderStatus(request))
+                        .exceptionallyCompose(failure -> here(request));
         return status.thenCompose(full -> {
             VisibleStatus visible =
                     new VisibleStatus(context.server().authorizer().permissions(caller));
