@@ -17,7 +17,7 @@
   <dependencies>
     <dependency>
       <groupId>dev.store</groupId>
-      <artifactId>store-configuration</artifactId>
+      <artifactId>store-events</artifactId>
       <version>${project.version}</version>
     </dependency>
     <dependency>
