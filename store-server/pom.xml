@@ -30,6 +30,7 @@
     <module>adapters/zookeeper</module>
     <module>adapters/eureka</module>
     <module>adapters/dns</module>
+    <module>adapters/nacos</module>
     <module>node</module>
   </modules>
 

@@ -1,8 +1,8 @@
 version: v2
 modules:
   - path: .
-    # The names in these directories are those of Envoy's and etcd's protocols.
-    excludes: [envoy, etcd]
+    # The names in these directories are those of the protocols of Envoy, etcd and Nacos.
+    excludes: [envoy, etcd, nacos]
 lint:
   use: [STANDARD]
   # As in etcd, a service is named KV, not KVService, and methods may share messages.

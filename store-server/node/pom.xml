@@ -70,6 +70,11 @@
     </dependency>
     <dependency>
       <groupId>dev.store</groupId>
+      <artifactId>store-nacos</artifactId>
+      <version>${project.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>dev.store</groupId>
       <artifactId>store-dns</artifactId>
       <version>${project.version}</version>
     </dependency>

@@ -1,0 +1,5 @@
+/** The protocol adapter for the clients of Nacos. */
+@NullMarked
+package dev.store.server.nacos;
+
+import org.jspecify.annotations.NullMarked;
