@@ -9,9 +9,9 @@
  *   <li>{@code discovery}, {@code configuration}, {@code locks}, {@code access}: the clients for these services;
  *       {@code discovery} includes client-side load balancing
  *   <li>{@code error}: error codes, and their gRPC form
- *   <li>{@code text}, {@code format}, {@code tls}, {@code files}, {@code traffic}, {@code plan}, {@code internal}:
+ *   <li>{@code text}, {@code format}, {@code tls}, {@code files}, {@code traffic}, {@code plan}, {@code nacos}, {@code internal}:
  *       internal code that the client, the CLI and the server share: parsers, INI and dotenv, PEM files, local files,
- *       route matching, the comparison in a plan, work budgets, ports
+ *       route matching, the comparison in a plan, Nacos' names, work budgets, ports
  * </ul>
  */
 @NullMarked
