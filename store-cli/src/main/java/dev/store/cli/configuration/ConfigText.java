@@ -87,7 +87,7 @@ public final class ConfigText {
     }
 
     /** Returns the type that a file's extension implies, or null if it implies none or only {@linkplain #typeFromNames suggests} one. */
-    static @Nullable ConfigType typeOf(String file) {
+    public static @Nullable ConfigType typeOf(String file) {
         String suffix = file.substring(file.lastIndexOf('.') + 1).toLowerCase(Locale.ROOT);
         return switch (suffix) {
             case "json" -> ConfigType.CONFIG_TYPE_JSON;

@@ -103,7 +103,9 @@ final class DirectoryReader {
     private List<Placement> inGroups(List<String> paths) {
         List<Placement> placements = new ArrayList<>();
         for (String path : paths) {
-            Placement placement = GroupDirectories.place(path);
+            Placement placement = NacosMetadata.isExport(tree.paths()::contains)
+                    ? NacosMetadata.place(path)
+                    : GroupDirectories.place(path);
             if (placement == null) {
                 tree.skip(path, path.startsWith(".") ? "a hidden file" : "not in the directory of a group");
             } else {
@@ -202,11 +204,11 @@ final class DirectoryReader {
         if (draft.getKeepDescription() && !item.description().isEmpty()) {
             draft.setKeepDescription(false).setDescription(item.description());
         }
-        if (draft.getKeepLabels() && !item.application().isEmpty()) {
-            draft.putLabels("app", item.application());
+        if (draft.getKeepLabels()) {
+            draft.putAllLabels(item.labels());
         }
-        if (draft.getKeepLabels() && !item.tags().isEmpty()) {
-            draft.putLabels("tags", item.tags());
+        if (draft.getKeepLabels() && NacosMetadata.isExport(tree.paths()::contains)) {
+            draft.putAllLabels(NacosMetadata.nameLabels(path));
         }
         return draft;
     }

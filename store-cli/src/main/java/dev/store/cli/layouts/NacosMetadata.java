@@ -1,7 +1,9 @@
 package dev.store.cli.layouts;
 
+import dev.store.api.nacos.NacosNames;
 import dev.store.api.text.FileText;
 import dev.store.api.text.YamlErrors;
+import dev.store.api.v1.ConfigKey;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,9 +35,37 @@ public final class NacosMetadata {
     private static final int MAX_BYTES = 16 << 20;
 
     /** The metadata of one file. A value that Nacos does not have is empty. */
-    public record Item(String type, String description, String application, String tags) {}
+    public record Item(String type, String description, String application, String tags) {
+        /** Returns the labels that keep the application and the tags. */
+        public Map<String, String> labels() {
+            Map<String, String> labels = new TreeMap<>(Map.of("app", application, "tags", tags));
+            labels.values().removeIf(String::isEmpty);
+            return labels;
+        }
+    }
 
     private NacosMetadata() {}
+
+    /** Whether a source has Nacos' metadata, given a test for the paths of its files. */
+    public static boolean isExport(Predicate<String> exists) {
+        return exists.test(FILE) || exists.test(OLD_FILE);
+    }
+
+    /** Returns the entry in which Nacos' clients find a file of an export, or null if the file is in no group. */
+    public static @Nullable Placement place(String path) {
+        Placement plain = GroupDirectories.place(path);
+        if (plain == null) {
+            return null;
+        }
+        ConfigKey key = NacosNames.key(plain.group(), plain.name());
+        return new Placement(key.getGroup(), key.getName(), plain.files());
+    }
+
+    /** Returns the labels that keep a group or data id which Store's name does not show. */
+    public static Map<String, String> nameLabels(String path) {
+        Placement plain = GroupDirectories.place(path);
+        return plain == null ? Map.of() : NacosNames.labels(plain.group(), plain.name());
+    }
 
     /**
      * Whether a file is an entry that Nacos keeps encrypted, and exports decrypted. An old export may have no metadata. The name
@@ -46,9 +76,7 @@ public final class NacosMetadata {
      */
     public static boolean isEncrypted(String path, Predicate<String> exists, boolean declared) {
         return path.startsWith("cipher-", path.lastIndexOf('/') + 1)
-                && (exists.test(FILE)
-                        || exists.test(OLD_FILE)
-                        || (!declared && ENCRYPTED.matcher(path).matches()));
+                && (isExport(exists) || (!declared && ENCRYPTED.matcher(path).matches()));
     }
 
     /** Returns the items by the path of their file. The map is empty for a tree that is no Nacos export. */

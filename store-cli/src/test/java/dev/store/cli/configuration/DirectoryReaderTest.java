@@ -3,6 +3,7 @@ package dev.store.cli.configuration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.store.api.nacos.NacosNames;
 import dev.store.api.v1.ConfigDraft;
 import dev.store.api.v1.ConfigType;
 import dev.store.cli.layouts.FileTree;
@@ -136,9 +137,24 @@ class DirectoryReaderTest {
                 .extracting(ConfigDraft::getType, ConfigDraft::getDescription)
                 .containsExactly(ConfigType.CONFIG_TYPE_TEXT, "");
 
-        set = read(zip(".meta.yml", OLD_NACOS, "DEFAULT_GROUP/a.b.yaml", "a: 1", "DEFAULT_GROUP/a:b", ""));
+        set = read(zip(".meta.yml", OLD_NACOS, "DEFAULT_GROUP/a.b.yaml", "a: 1"));
         assertThat(draft(set, "DEFAULT_GROUP/a.b.yaml").getLabelsMap()).isEqualTo(Map.of("app", "shop"));
-        assertThat(skipped).containsOnlyKeys("DEFAULT_GROUP/a:b");
+    }
+
+    @Test
+    void aNacosExportGetsTheNamesOfTheAdapter() throws IOException {
+        String dubbo = "a.OrderService:1.0.0::provider:app";
+        String chinese = "订单.yaml";
+        ConfigSet set = read(zip(".meta.yml", OLD_NACOS, "dubbo/" + dubbo, "{}", "DEFAULT_GROUP/" + chinese, "a: 1"));
+
+        assertThat(draft(set, "dubbo/a.OrderService@1.0.0@@provider@app").getLabelsMap())
+                .isEmpty();
+        ConfigDraft hashed = draft(set, "DEFAULT_GROUP/" + NacosNames.configName(chinese));
+        assertThat(NacosNames.dataId(hashed.getKey(), hashed.getLabelsMap())).isEqualTo(chinese);
+        assertThat(hashed.getType()).isEqualTo(ConfigType.CONFIG_TYPE_YAML);
+        assertThat(skipped).isEmpty();
+
+        assertThat(read(zip("dubbo/" + dubbo, "{}", "dubbo/plain", "")).entries).containsOnlyKeys("dubbo/plain");
     }
 
     @Test
