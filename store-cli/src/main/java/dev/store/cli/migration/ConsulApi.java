@@ -1,50 +1,35 @@
 package dev.store.cli.migration;
 
+import static dev.store.cli.migration.HttpCalls.text;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import com.google.gson.stream.JsonReader;
-import dev.store.api.tls.TlsFiles;
 import dev.store.cli.command.Input;
 import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
-import io.grpc.okhttp.internal.OkHostnameVerifier;
+import dev.store.cli.migration.HttpCalls.ResponseReader;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
-import java.net.Proxy;
-import java.net.URI;
-import java.net.URL;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import javax.net.ssl.HttpsURLConnection;
-import javax.net.ssl.SSLSocketFactory;
-import org.jspecify.annotations.Nullable;
 
 /** Calls Consul's HTTP API, on the source or on Store. Paths are relative to {@code /v1/}. */
 final class ConsulApi {
-    private static final int SMALL_RESPONSE_BYTES = 64 * 1024;
+
     private static final int TOO_MANY_REQUESTS = 429;
     private static final int RETRY_MILLIS = 200;
 
     private final Supplier<Server> server;
     private final String namespace;
 
-    /** Only requests with the same factory share a connection. */
-    private @Nullable SSLSocketFactory sockets;
-
-    private @Nullable TlsFiles socketFiles;
-
-    /** Reads a response while its connection is open. */
-    interface ResponseReader<T> {
-        T read(HttpURLConnection response) throws IOException;
-    }
+    private final HttpCalls http = new HttpCalls();
 
     /**
      * @param server is asked for each request, because Store's client can move to another member
@@ -89,11 +74,6 @@ final class ConsulApi {
                     ? server.get().denied(reason)
                     : server.get().unavailable(reason);
         }
-    }
-
-    static String text(HttpURLConnection response) throws IOException {
-        InputStream body = response.getResponseCode() < 400 ? response.getInputStream() : response.getErrorStream();
-        return body == null ? "" : new String(body.readNBytes(SMALL_RESPONSE_BYTES), StandardCharsets.UTF_8).strip();
     }
 
     <T> T json(String path, Function<JsonElement, T> parser) {
@@ -155,55 +135,14 @@ final class ConsulApi {
         return send(path, server.get().bulkTimeoutMillis(), reader);
     }
 
-    /** Unlike the newer HttpClient, HttpURLConnection has a timeout for each read of a streamed body. */
     <T> T send(String path, int timeoutMillis, ResponseReader<T> reader) {
         Server current = server.get();
-        try {
-            HttpURLConnection connection = open(current, path);
-            connection.setReadTimeout(timeoutMillis);
-            boolean reusable = false;
-            try {
-                T result = reader.read(connection);
-                if (connection.getResponseCode() == HttpURLConnection.HTTP_OK) {
-                    connection.getInputStream().close();
-                    reusable = true;
-                }
-                return result;
-            } finally {
-                if (!reusable) {
-                    connection.disconnect();
-                }
+        return http.send(current, "/v1/" + path, timeoutMillis, connection -> {
+            connection.setRequestProperty("X-Consul-Token", current.credential().get());
+            if (!namespace.isEmpty()) {
+                connection.setRequestProperty("X-Consul-Namespace", namespace);
             }
-        } catch (IOException | JsonParseException | IllegalStateException | NumberFormatException e) {
-            throw current.unavailable(e);
-        }
-    }
-
-    private HttpURLConnection open(Server current, String path) throws IOException {
-        TlsFiles tls = current.tls();
-        URL url = URI.create((tls == null ? "http://" : "https://") + current.address() + "/v1/" + path)
-                .toURL();
-        HttpURLConnection connection = (HttpURLConnection) url.openConnection(Proxy.NO_PROXY);
-        if (tls != null && connection instanceof HttpsURLConnection secure) {
-            // A socket factory resumes its sessions, and those keep the old certificate.
-            TlsFiles now = tls.snapshot();
-            if (sockets == null || now != socketFiles) {
-                socketFiles = now;
-                sockets = now.context().getSocketFactory();
-            }
-            secure.setSSLSocketFactory(sockets);
-            if (!current.tlsName().equals(current.address().host())) {
-                secure.setHostnameVerifier(
-                        (host, session) -> OkHostnameVerifier.INSTANCE.verify(current.tlsName(), session));
-            }
-        }
-        // A redirect would take the token to another host.
-        connection.setInstanceFollowRedirects(false);
-        connection.setConnectTimeout(current.timeoutMillis());
-        connection.setRequestProperty("X-Consul-Token", current.credential().get());
-        if (!namespace.isEmpty()) {
-            connection.setRequestProperty("X-Consul-Namespace", namespace);
-        }
-        return connection;
+            return reader.read(connection);
+        });
     }
 }

@@ -1,9 +1,10 @@
 package dev.store.cli.migration;
 
+import static dev.store.cli.migration.HttpCalls.field;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ClusterGrpc;
 import dev.store.api.v1.MembersRequest;
@@ -62,7 +63,7 @@ final class ConsulSource implements Source {
     public boolean isStore(BlockingClient store) {
         String leader = api.send("status/leader", server.timeoutMillis(), response -> {
             api.requireOk(response);
-            return ConsulApi.text(response);
+            return HttpCalls.text(response);
         });
         return store
                 .unary(ClusterGrpc.getMembersMethod(), MembersRequest.getDefaultInstance())
@@ -84,7 +85,7 @@ final class ConsulSource implements Source {
     }
 
     private boolean mayHideKeys() {
-        String token = api.get("acl/token/self", ConsulApi::text);
+        String token = api.get("acl/token/self", HttpCalls::text);
         return !token.contains("ACL support disabled") && !token.contains(GLOBAL_MANAGEMENT);
     }
 
@@ -151,10 +152,6 @@ final class ConsulSource implements Source {
 
     private static long number(JsonObject object, String name) {
         return Long.parseUnsignedLong(field(object, name));
-    }
-
-    private static String field(JsonObject object, String name) {
-        return object.get(name) instanceof JsonPrimitive value ? value.getAsString() : "";
     }
 
     /** The keys of other sessions outlive them, and so are persistent data. */

@@ -6,7 +6,10 @@ import dev.store.cli.command.GroupCommand;
 import picocli.CommandLine.Command;
 
 /** The {@code store migrate} command group. */
-@Command(name = "migrate", header = "Copy data from etcd, Consul or ZooKeeper.", synopsisSubcommandLabel = "COMMAND")
+@Command(
+        name = "migrate",
+        header = "Copy data from etcd, Consul, ZooKeeper or Nacos.",
+        synopsisSubcommandLabel = "COMMAND")
 public final class MigrateCommands extends GroupCommand {
     private MigrateCommands(Context context) {
         super(context);

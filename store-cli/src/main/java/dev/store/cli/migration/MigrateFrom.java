@@ -1,5 +1,6 @@
 package dev.store.cli.migration;
 
+import dev.store.api.nacos.NacosNames;
 import dev.store.api.text.HostPort;
 import dev.store.cli.call.BlockingClient;
 import dev.store.cli.call.Credentials;
@@ -22,9 +23,9 @@ import picocli.CommandLine.Parameters;
 /** {@code store migrate from}. The help loads this class without the libraries of the sources, so it names none of them. */
 @Command(
         name = "from",
-        header = "Copy the keys or znodes of a running etcd, Consul or ZooKeeper.",
+        header = "Copy the data of a running etcd, Consul, ZooKeeper or Nacos.",
         description = {
-            "Prints a plan, copies, and verifies the result. The source is only read. The target must be empty at first.",
+            "Prints a plan, copies, and verifies the result. The source is only read. Except for Nacos, the target must be empty at first.",
             "Run the same command again to resume, or to copy later changes. It refuses if other clients have changed the target."
         },
         footer = {
@@ -32,16 +33,21 @@ import picocli.CommandLine.Parameters;
             "Examples:",
             "  store migrate from etcd old:2379 --dry-run",
             "  store migrate from consul old:8500 --prefix shop/ --follow",
-            "  store migrate from zookeeper old:2181 --target 127.0.0.1:7404"
+            "  store migrate from zookeeper old:2181 --target 127.0.0.1:7404",
+            "  store migrate from nacos old:8848 --source-credential login.txt"
         })
 final class MigrateFrom extends CallCommand {
     private static final int PREFIX_BYTES = 1_024;
+
+    /** The comment of a deletion has the prefix. */
+    private static final int NACOS_PREFIX_BYTES = 900;
 
     /** The systems, as they are typed. */
     enum Kind {
         etcd,
         consul,
-        zookeeper
+        zookeeper,
+        nacos
     }
 
     @Parameters(index = "0", paramLabel = "SYSTEM", description = "One of ${COMPLETION-CANDIDATES}.")
@@ -53,7 +59,8 @@ final class MigrateFrom extends CallCommand {
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
-            description = "Copy only the keys with this prefix, or this znode and its descendants.")
+            description =
+                    "Copy only the keys with this prefix, this znode and its descendants, or the Nacos entries whose GROUP/DATA_ID has this prefix.")
     String prefix = "";
 
     @Option(
@@ -66,7 +73,8 @@ final class MigrateFrom extends CallCommand {
 
     @Option(
             names = "--content-only",
-            description = "With --dry-run: do not compare revisions, versions, times and leases.")
+            description =
+                    "With --dry-run: do not compare revisions, versions, times, leases and the metadata of Nacos.")
     boolean contentOnly;
 
     @Mixin
@@ -100,6 +108,13 @@ final class MigrateFrom extends CallCommand {
     @Option(names = "--no-catalog", description = "For Consul: copy only keys.")
     boolean noCatalog;
 
+    @Option(
+            names = "--source-namespace",
+            paramLabel = "ID",
+            description = "For Nacos: the id of the namespace to copy. Default: that of --namespace, or public.")
+    @Nullable
+    String sourceNamespace;
+
     @Mixin
     final SourceOptions sourceOptions = new SourceOptions();
 
@@ -117,6 +132,10 @@ final class MigrateFrom extends CallCommand {
                 address,
                 cluster.timeoutMillis(),
                 cluster.config(context.environment()).insecurePlaintext());
+        if (kind == Kind.nacos) {
+            NacosMigration migration = nacos(client, server);
+            return dryRun ? migration.dryRun(contentOnly) : migration.run(follow);
+        }
         String scope = kind == Kind.zookeeper ? ZnodeScan.rootPath(prefix) : prefix;
         Transactions transactions = new Transactions(client);
         Checkpoint checkpoint = new Checkpoint(transactions, kind + "/" + namespace + "/" + scope);
@@ -136,18 +155,46 @@ final class MigrateFrom extends CallCommand {
                 consul.includeCatalog(from ->
                         new CatalogMigration(from, storeCatalog(client, namespace), client, namespace, consents));
             }
-            Report report = new Report(context, json(), kind == Kind.zookeeper ? "znode" : "key");
+            String noun = kind == Kind.zookeeper ? "znode" : "key";
+            Report report = new Report(context, json(), noun, noun + "s");
             Migration migration =
                     new Migration(source, new Mirror(target, checkpoint, importer), importer, report, consents);
             return dryRun ? migration.dryRun(contentOnly) : migration.run(follow);
         }
     }
 
+    private NacosMigration nacos(BlockingClient client, Server server) {
+        String id = Objects.requireNonNullElse(
+                sourceNamespace, List.of("", "default").contains(namespace()) ? "public" : namespace());
+        require(id.matches("[\\w-]{1,128}"), "--source-namespace: invalid (expected: the id of a Nacos namespace)");
+        require(
+                !namespace().equals("public"),
+                "--namespace: public (expected: default, which is Store's name for that namespace of Nacos)");
+        String served = NacosNames.namespace(id).orElse("");
+        String namespace = namespace().isEmpty() ? served : namespace();
+        require(
+                !namespace.isEmpty(),
+                "--namespace is missing, and the id " + id + " cannot be the name of Store's namespace");
+        List<String> notes = new ArrayList<>();
+        notes.add("Nacos' namespace " + id + " is copied into the namespace " + namespace + ".");
+        if (!namespace.equals(served)) {
+            notes.add("Warning: Nacos' clients find it only if the members have an alias for " + id + ".");
+        }
+        return new NacosMigration(
+                new NacosSource(new NacosApi(server, id), prefix, follow),
+                new ConfigCopy(client, namespace, prefix),
+                new Report(context, json(), "entry", "entries"),
+                consents,
+                notes);
+    }
+
     private void validate(String namespace) {
         require(!dryRun || !follow, "--dry-run and --follow cannot be combined");
+        int prefixBytes = kind == Kind.nacos ? NACOS_PREFIX_BYTES : PREFIX_BYTES;
         require(
-                Input.bytes(prefix).size() <= PREFIX_BYTES,
-                "--prefix: too long (expected: at most " + PREFIX_BYTES + " bytes)");
+                Input.bytes(prefix).size() <= prefixBytes,
+                "--prefix: too long (expected: at most " + prefixBytes + " bytes)");
+        require(kind == Kind.nacos || sourceNamespace == null, "--source-namespace is only for nacos");
         require(dryRun || !contentOnly, "--content-only needs --dry-run");
         require(
                 kind == Kind.zookeeper || (ttls.isEmpty() && containers.isEmpty()),
@@ -155,8 +202,9 @@ final class MigrateFrom extends CallCommand {
         require(!catalog || !noCatalog, "--catalog and --no-catalog cannot be combined");
         require(kind == Kind.consul || !(catalog || noCatalog), "--catalog and --no-catalog are only for consul");
         require(
-                kind == Kind.consul || namespace.equals("default"),
-                "a namespace can be chosen only for consul, because clients of " + kind + " cannot select one");
+                kind == Kind.consul || kind == Kind.nacos || namespace.equals("default"),
+                "a namespace can be chosen only for consul and nacos, because clients of " + kind
+                        + " cannot select one");
         require(
                 !namespace.equals(Checkpoint.NAMESPACE),
                 "the namespace " + namespace + " holds the checkpoints; choose another one");
@@ -177,6 +225,7 @@ final class MigrateFrom extends CallCommand {
             case etcd -> new EtcdSource(server, Input.bytes(scope));
             case consul -> new ConsulSource(server, scope);
             case zookeeper -> new ZooKeeperSource(server, scope, new ZnodeTypes(ttls, containers));
+            case nacos -> throw new IllegalStateException("Nacos has no keys");
         };
     }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * interruption, a compaction or a lost session, which therefore needs no position in the source.
  */
 final class Migration {
-    private static final long PAUSE_MILLIS = 1_000;
+    static final long PAUSE_MILLIS = 1_000;
 
     /** A restored cluster derives its first revision from the clock (ADR 0017), which is sure to exceed only this one. */
     private static final long HIGH_REVISION = 1L << 41;
@@ -64,24 +64,28 @@ final class Migration {
         Tally result = plan.pass.tally;
         if (plan.pass.differsWithoutExpiry || (plan.catalog != null && !plan.catalog.changes.isEmpty())) {
             report.comparison("differences", result, List.of());
-            throw new LocalFailure(
-                    "SOURCE_CHANGED",
-                    "the source has changed during the copy",
-                    "Stop its writers and run the command again, or use --follow.",
-                    ExitCode.DIFFERENT);
+            throw sourceChanged();
         }
         // The leases get their last deadlines, and the keys that have expired only in Store are written again.
         copy(plan, false);
         if (result.withCatalog(part -> part.entries) == 0) {
-            throw new LocalFailure(
-                    "KEY_NOT_FOUND",
-                    "the source shows no data to copy",
-                    "Check --prefix and --source-credential.",
-                    ExitCode.NO);
+            throw noData("Check --prefix and --source-credential.");
         }
         importer.continueAbove(source.position().revision());
         report.verified(result, source.unchecked());
         return ExitCode.OK;
+    }
+
+    static LocalFailure sourceChanged() {
+        return new LocalFailure(
+                "SOURCE_CHANGED",
+                "the source has changed during the copy",
+                "Stop its writers and run the command again, or use --follow.",
+                ExitCode.DIFFERENT);
+    }
+
+    static LocalFailure noData(String hint) {
+        return new LocalFailure("KEY_NOT_FOUND", "the source shows no data to copy", hint, ExitCode.NO);
     }
 
     private Plan plan(String step, long expected) {
@@ -179,35 +183,47 @@ final class Migration {
         mirror.write(entry.key(), waits ? entry.with(null) : entry);
     }
 
-    /** Runs until the process is stopped, or until a failure that a retry cannot fix. */
     private void follow(Plan approved) throws IOException {
+        repeat(report, first -> {
+            long startNanos = System.nanoTime();
+            Plan plan = first ? approved : plan("reading the source", 0);
+            if (!first) {
+                approve(plan);
+            }
+            Pass copied = copy(plan, !first);
+            ChangeCopier copier = new ChangeCopier(mirror, importer, guard, consents, report);
+            copied.tally.deferred = copier.resume(copied.extra);
+            long copiedNanos = System.nanoTime();
+            report.following(copied.tally);
+            source.follow(copier);
+            // A source that changes all the time is scanned for at most half of the time.
+            long passMillis = first ? 0 : (copiedNanos - startNanos) / 1_000_000;
+            return Math.max(PAUSE_MILLIS, passMillis) - (System.nanoTime() - copiedNanos) / 1_000_000;
+        });
+    }
+
+    /** One round of a run that follows. */
+    interface Round {
+        /** Returns the pause before the next round, in milliseconds. */
+        long run(boolean first) throws IOException;
+    }
+
+    /** Runs until the process is stopped, or until a failure that a retry cannot fix. */
+    static void repeat(Report report, Round round) throws IOException {
         for (boolean first = true; ; first = false) {
             long pauseMillis = PAUSE_MILLIS;
             try {
-                long startNanos = System.nanoTime();
-                Plan plan = first ? approved : plan("reading the source", 0);
-                if (!first) {
-                    approve(plan);
-                }
-                Pass copied = copy(plan, !first);
-                ChangeCopier copier = new ChangeCopier(mirror, importer, guard, consents, report);
-                copied.tally.deferred = copier.resume(copied.extra);
-                long copiedNanos = System.nanoTime();
-                report.following(copied.tally);
-                source.follow(copier);
-                // A source that changes all the time is scanned for at most half of the time.
-                long passMillis = first ? 0 : (copiedNanos - startNanos) / 1_000_000;
-                pauseMillis = Math.max(PAUSE_MILLIS, passMillis) - (System.nanoTime() - copiedNanos) / 1_000_000;
+                pauseMillis = round.run(first);
             } catch (LocalFailure e) {
-                requireTransient(e, e.exitCode());
+                requireTransient(report, e, e.exitCode());
             } catch (StoreException e) {
-                requireTransient(e, ExitCode.of(e.code()));
+                requireTransient(report, e, ExitCode.of(e.code()));
             }
             pause(pauseMillis);
         }
     }
 
-    private void requireTransient(RuntimeException failure, int exitCode) {
+    private static void requireTransient(Report report, RuntimeException failure, int exitCode) {
         if (exitCode != ExitCode.UNAVAILABLE && exitCode != ExitCode.UNKNOWN) {
             throw failure;
         }

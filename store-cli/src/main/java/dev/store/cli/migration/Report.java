@@ -8,6 +8,7 @@ import dev.store.cli.print.Text;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -19,17 +20,20 @@ final class Report {
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final int SHOWN_BYTES = 300;
     private static final int SHOWN_EXAMPLES = 5;
+    private static final Set<Finding> NEEDS_OPERATOR = Set.of(Finding.OMITTED, Finding.CHANGED, Finding.LOCAL);
 
     private final Context context;
     private final boolean json;
     private final String noun;
+    private final String plural;
     private long lastProgressNanos;
     private boolean warnedOfDeferral;
 
-    Report(Context context, boolean json, String noun) {
+    Report(Context context, boolean json, String noun, String plural) {
         this.context = context;
         this.json = json;
         this.noun = noun;
+        this.plural = plural;
     }
 
     static String printable(ByteString text) {
@@ -111,14 +115,14 @@ final class Report {
             if (tally.count(finding) > 0) {
                 text.append("\n  ").append(tally.count(finding)).append(' ').append(finding.label);
                 List<String> examples = tally.examples(finding);
-                int shown = finding == Finding.OMITTED ? examples.size() : SHOWN_EXAMPLES;
+                int shown = NEEDS_OPERATOR.contains(finding) ? examples.size() : SHOWN_EXAMPLES;
                 examples.stream()
                         .limit(shown)
                         .forEach(key -> text.append("\n      ").append(key));
                 text.append(tally.count(finding) > shown ? "\n      ..." : "");
             }
         }
-        return text + (tally.withCatalog(Tally::differences) == 0 ? "\n  no differences" : "");
+        return text + (tally.withCatalog(Tally::differences) + tally.kept() == 0 ? "\n  no differences" : "");
     }
 
     void copied(Tally tally) throws IOException {
@@ -140,7 +144,13 @@ final class Report {
     }
 
     private static String omissions(Tally tally) {
-        return Stream.of(Finding.OMITTED, Finding.LOST_LEASE, Finding.EPHEMERAL, Finding.LOCKED)
+        return Stream.of(
+                        Finding.OMITTED,
+                        Finding.LOST_LEASE,
+                        Finding.EPHEMERAL,
+                        Finding.LOCKED,
+                        Finding.CHANGED,
+                        Finding.LOCAL)
                 .filter(finding -> tally.withCatalog(part -> part.count(finding)) > 0)
                 .map(finding -> "; " + tally.withCatalog(part -> part.count(finding)) + " " + finding.label)
                 .collect(Collectors.joining());
@@ -154,7 +164,7 @@ final class Report {
     }
 
     private String size(Tally tally) {
-        return Text.count(tally.entries, noun, noun + "s") + " (" + Text.bytes(tally.bytes) + ")";
+        return Text.count(tally.entries, noun, plural) + " (" + Text.bytes(tally.bytes) + ")";
     }
 
     private void print(String type, String text, Tally tally, List<String> notes) throws IOException {

@@ -37,7 +37,8 @@ final class SourceOptions {
     @Option(
             names = "--source-credential",
             paramLabel = "FILE",
-            description = "File with USER:PASSWORD for etcd or ZooKeeper, or a token for Consul; - for standard input.")
+            description =
+                    "File with USER:PASSWORD for etcd, ZooKeeper or Nacos, or a token for Consul; - for standard input.")
     @Nullable
     String credentialFile;
 
@@ -48,8 +49,10 @@ final class SourceOptions {
             case etcd -> 2379;
             case consul -> 8500;
             case zookeeper -> 2181;
+            case nacos -> 8848;
         };
-        HostPort parsed = Server.parse("ADDRESS", plain, defaultPort);
+        HostPort parsed = Server.parse(
+                "ADDRESS", kind == MigrateFrom.Kind.nacos ? plain.replaceFirst("/nacos/?$", "") : plain, defaultPort);
         boolean secure = !plain.equals(address) || ca != null || certificate != null || key != null;
         TlsFiles tls =
                 secure ? TlsFiles.read(ca == null || ca.equals("system") ? null : Path.of(ca), certificate, key) : null;

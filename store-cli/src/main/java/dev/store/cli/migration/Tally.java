@@ -21,7 +21,9 @@ final class Tally {
         EPHEMERAL("ephemeral, not copied"),
         OMITTED("cannot be copied"),
         LOST_LEASE("on a lease that cannot be copied"),
-        LOCKED("locked by a session, copied without the lock");
+        LOCKED("locked by a session, copied without the lock"),
+        CHANGED("changed in Store by another client, and kept"),
+        LOCAL("created in Store by another client, and kept");
 
         final String label;
 
@@ -72,5 +74,10 @@ final class Tally {
 
     long differences() {
         return count(Finding.MISSING) + count(Finding.DIFFERENT) + count(Finding.EXTRA) + count(Finding.SEQUENCE);
+    }
+
+    /** The entries that differ because other clients have written them in Store. */
+    long kept() {
+        return count(Finding.CHANGED) + count(Finding.LOCAL);
     }
 }

@@ -1,4 +1,4 @@
-/** {@code store migrate}, which copies the data of a running etcd, Consul or ZooKeeper into Store. */
+/** {@code store migrate}, which copies the data of a running etcd, Consul, ZooKeeper or Nacos into Store. */
 @NullMarked
 package dev.store.cli.migration;
 
