@@ -6,6 +6,7 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.Sha256;
 import dev.store.api.v1.AccessMode;
+import dev.store.api.v1.LoginRequest;
 import dev.store.api.v1.ReadOptions;
 import dev.store.raft.Caller;
 import dev.store.raft.Replica;
@@ -207,6 +208,32 @@ public final class Authorizer {
         AuditRecorder by = recorder;
         if (by != null) {
             by.done(caller, MethodPermission.AuditCategory.REVEAL, method, request, 0);
+        }
+    }
+
+    /**
+     * Audits a login that was not a gRPC call.
+     *
+     * @param failure null if the password was right
+     */
+    public void recordLogin(Caller caller, String method, String user, @Nullable StoreException failure) {
+        AuditRecorder by = recorder;
+        if (by == null || !by.wants(MethodPermission.AuditCategory.LOGIN)) {
+            return;
+        }
+        // A name that is not a user may be a password typed into the wrong field.
+        Caller claimed = table().users().containsKey(user) ? caller.as(user, 0) : caller;
+        Message request = LoginRequest.getDefaultInstance();
+        if (failure == null) {
+            by.done(claimed, MethodPermission.AuditCategory.LOGIN, method, request, 0);
+        } else {
+            by.failed(
+                    claimed,
+                    MethodPermission.AuditCategory.LOGIN,
+                    method,
+                    request,
+                    String.valueOf(failure.getMessage()),
+                    true);
         }
     }
 

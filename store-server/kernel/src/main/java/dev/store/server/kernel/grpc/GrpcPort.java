@@ -24,6 +24,7 @@ import dev.store.server.kernel.tracing.TracingInterceptor;
 import dev.store.server.kernel.transport.ConnectionRegistry;
 import dev.store.server.kernel.transport.ConnectionTriage;
 import dev.store.server.kernel.transport.HttpHandover;
+import io.grpc.Attributes;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -32,9 +33,11 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.ServerTransportFilter;
 import io.grpc.inprocess.InProcessServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.AdaptiveRecvByteBufAllocator;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -47,6 +50,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 
 /**
  * Builds and starts the gRPC server on the client port. Handlers run directly on the event loops, which saves a thread
@@ -76,6 +80,9 @@ public final class GrpcPort {
     /** Header with which a protocol adapter of this process says that it serves a vital request, and names its class. */
     static final Metadata.Key<String> VITAL_WORK = Metadata.Key.of("store-work", Metadata.ASCII_STRING_MARSHALLER);
 
+    /** On the port of an adapter, the connection of a call. */
+    public static final Attributes.Key<Channel> CONNECTION = Attributes.Key.create("store-connection");
+
     /** In the handler of a peer service, the event loop of the call's connection. */
     public static final Context.Key<EventLoop> MEMBER_LOOP = Context.key("store-member-loop");
 
@@ -92,7 +99,12 @@ public final class GrpcPort {
     /** With Netty's default of 16, one connection could start tens of thousands of calls before any other is read. */
     private static final int READS_PER_TURN = 2;
 
+    private final ClientSettings settings;
+    private final EventLoopGroup eventLoops;
     private final NettyServerBuilder builder;
+    /** The TLS and the triage of the client port, for the ports of adapters. */
+    private final List<BiConsumer<NettyServerBuilder, ConnectionRegistry>> transportOptions = new ArrayList<>();
+
     private final Authorizer authorizer;
     /** The interceptors of public services. The last one runs first. */
     private final List<ServerInterceptor> checks = new ArrayList<>();
@@ -126,7 +138,8 @@ public final class GrpcPort {
      */
     public GrpcPort(ClientSettings settings, EventLoopGroup eventLoops, long maxRequestBytes, Authorizer authorizer) {
         this.authorizer = authorizer;
-        Endpoint listen = settings.listen();
+        this.settings = settings;
+        this.eventLoops = eventLoops;
         checks.add(new RequestSizeInterceptor(maxRequestBytes));
         int byHeap = ClientSettings.connectionsOfHeap();
         int chosen = settings.maxConnections() == byHeap ? 0 : settings.maxConnections();
@@ -136,12 +149,17 @@ public final class GrpcPort {
         load.watch(eventLoops);
         responses = new LargeResponseInterceptor(
                 ResponseMemory.ofProcess(), open::disconnect, LargeResponseInterceptor.TIMEOUT);
-        builder = NettyServerBuilder.forAddress(new InetSocketAddress(listen.host(), listen.port()))
+        builder = transport(settings.listen(), open)
+                .fallbackHandlerRegistry(refused)
+                .addTransportFilter(authorizer.transportFilter());
+    }
+
+    private NettyServerBuilder transport(Endpoint listen, ConnectionRegistry connections) {
+        return NettyServerBuilder.forAddress(new InetSocketAddress(listen.host(), listen.port()))
                 .bossEventLoopGroup(eventLoops)
                 .workerEventLoopGroup(eventLoops)
-                .channelFactory(open::listener)
+                .channelFactory(connections::listener)
                 .directExecutor()
-                .fallbackHandlerRegistry(refused)
                 .withChildOption(ChannelOption.ALLOCATOR, SocketBufferAllocator.ofProcess())
                 .withChildOption(
                         ChannelOption.RECVBUF_ALLOCATOR,
@@ -156,16 +174,20 @@ public final class GrpcPort {
                 .keepAliveTime(settings.keepaliveTime().toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(settings.keepaliveTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .permitKeepAliveTime(permittedMillis(settings.minKeepaliveInterval()), TimeUnit.MILLISECONDS)
-                .permitKeepAliveWithoutCalls(true)
-                .addTransportFilter(authorizer.transportFilter());
+                .permitKeepAliveWithoutCalls(true);
     }
 
     /** Serves new connections of members first, and those of clients at the pace of the event loops. */
     public GrpcPort enableTriage(NodeThreads threads) {
         ConnectionTriage triage = new ConnectionTriage(threads, table, queue, open::handshakesWait);
-        builder.bossEventLoopGroup(threads.acceptLoop())
+        return configure((server, connections) -> server.bossEventLoopGroup(threads.acceptLoop())
                 .workerEventLoopGroup(threads.acceptLoop())
-                .channelFactory(() -> open.listener(triage));
+                .channelFactory(() -> connections.listener(triage)));
+    }
+
+    private GrpcPort configure(BiConsumer<NettyServerBuilder, ConnectionRegistry> option) {
+        option.accept(builder, open);
+        transportOptions.add(option);
         return this;
     }
 
@@ -183,7 +205,7 @@ public final class GrpcPort {
 
     /** Enables TLS, and requires a member certificate for peer calls. Call it before adding peer services. */
     public GrpcPort enableTls(NodeTls tls) {
-        open.enableTls(tls);
+        configure((_, connections) -> connections.enableTls(tls));
         table.allowForTls();
         MemberCertificateCheck members = new MemberCertificateCheck(open::of, tls);
         builder.addTransportFilter(members).addTransportFilter(new ClientCertificateFilter(open::of));
@@ -308,6 +330,29 @@ public final class GrpcPort {
                 .start();
     }
 
+    /**
+     * Opens a port of an adapter, with the TLS, the limits and the metrics of the client port. It is for a protocol whose credentials
+     * are inside its messages: the port authorizes nothing, so the services must do that with a {@link LocalChannel}.
+     */
+    public Server startForAdapter(Endpoint listen, Map<ServerServiceDefinition, WorkClass> served) throws IOException {
+        ConnectionRegistry connections = new ConnectionRegistry();
+        NettyServerBuilder server = transport(listen, connections).addTransportFilter(new ServerTransportFilter() {
+            @Override
+            public Attributes transportReady(Attributes transport) {
+                Channel connection = connections.of(transport);
+                return connection == null
+                        ? transport
+                        : transport.toBuilder().set(CONNECTION, connection).build();
+            }
+        });
+        transportOptions.forEach(option -> option.accept(server, connections));
+        ServerInterceptor large = new LargeResponseInterceptor(
+                ResponseMemory.ofProcess(), connections::disconnect, LargeResponseInterceptor.TIMEOUT);
+        served.forEach((service, work) -> server.addService(intercepted(
+                service, large, new CallAdmission(connections, table, queue, calls, load, _ -> work), failures)));
+        return server.build().start();
+    }
+
     private void register(ServerServiceDefinition service) {
         AuthorizedHandler.requireForAll(service);
         services.add(service.getServiceDescriptor().getName());
@@ -327,10 +372,14 @@ public final class GrpcPort {
     }
 
     private GrpcPort addGuarded(ServerServiceDefinition service, ServerInterceptor... guards) {
+        guarded.add(intercepted(service, guards));
+        return this;
+    }
+
+    private static ServerServiceDefinition intercepted(ServerServiceDefinition service, ServerInterceptor... guards) {
         // Requests are parsed inside the interceptors, so that a malformed request is handled like any other failure.
         // The last interceptor sees the call first, so it also maps the failures of the others.
-        guarded.add(ServerInterceptors.intercept(
-                ServerInterceptors.useMarshalledMessages(service, new PassThroughMarshaller()), guards));
-        return this;
+        return ServerInterceptors.intercept(
+                ServerInterceptors.useMarshalledMessages(service, new PassThroughMarshaller()), guards);
     }
 }

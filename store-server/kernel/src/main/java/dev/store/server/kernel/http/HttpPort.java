@@ -83,6 +83,13 @@ public final class HttpPort {
         return this;
     }
 
+    /** Creates another port with the same rules, which serves only one adapter. */
+    public HttpPort only(HttpAdapter adapter) {
+        HttpPort port = new HttpPort(grpc, ready, tls).allowHosts(hosts).add(adapter);
+        port.decorators.addAll(decorators);
+        return port;
+    }
+
     /** Sets the host names under which browsers may reach the port. */
     public HttpPort allowHosts(AllowedHosts allowed) {
         hosts = allowed;

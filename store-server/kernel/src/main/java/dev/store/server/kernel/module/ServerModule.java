@@ -40,6 +40,13 @@ public interface ServerModule {
     void open(ServerContext context, Ports ports) throws IOException;
 
     /**
+     * Opens the module's own ports, if they call the services of other modules. All modules are open by now.
+     *
+     * @throws IOException if an address cannot be bound
+     */
+    default void listen() throws IOException {}
+
+    /**
      * The memory that the module holds for replicated data, apart from its views. It is the same on all members. Called
      * periodically.
      */

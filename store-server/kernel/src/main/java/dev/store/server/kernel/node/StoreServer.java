@@ -138,7 +138,7 @@ public final class StoreServer implements AutoCloseable {
         ServerReflectionServices.services().forEach(grpc::add);
         port = grpc.start();
         http = new NodeHttp(tls, lazyHttp.handover(), threads.eventLoops());
-        openHttp(routes);
+        openOtherPorts(routes);
         lazyHttp.openOnceReady(() -> replica.info().ready(), grpc.load()::connectionsWait, threads.timer());
         startJobs(grpc.load());
     }
@@ -333,10 +333,14 @@ public final class StoreServer implements AutoCloseable {
                 TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start));
     }
 
-    private void openHttp(HttpPort routes) throws IOException {
+    private void openOtherPorts(HttpPort routes) throws IOException {
         try {
             http.start(routes, settings.http());
+            for (ServerModule module : modules) {
+                module.listen();
+            }
         } catch (IOException | RuntimeException e) {
+            http.close();
             port.shutdownNow();
             throw e;
         }
