@@ -85,9 +85,7 @@ public final class EtcdModule implements ServerModule {
                 new EtcdLocks(queue),
                 elections);
         LoginRenewal renewal = users.renewal();
-        serverContext.threads().every(LoginRenewal.INTERVAL, "renew logins", () -> {
-            var _ = renewal.renew();
-        });
+
         services.forEach(service -> ports.grpc().add(service.bindService(), translator, new StreamLogins(renewal)));
         EtcdCluster cluster = new EtcdCluster(
                 context,

@@ -7,6 +7,7 @@ import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.module.ServerModule;
 import dev.store.server.keys.accounts.Accounts;
 import dev.store.server.keys.accounts.ExpiredCredentials;
+import dev.store.server.keys.accounts.LoginRenewal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -57,6 +58,9 @@ public final class AccessModule implements ServerModule {
         context.threads().every(KEY_REFRESH_INTERVAL, "identity provider key refresh", external::refreshKeys);
         context.threads().every(RECOVERY_POLL_INTERVAL, "access recovery", new AccessRecovery(context, accounts()));
         startCredentialExpiry(context);
+        context.threads().every(LoginRenewal.INTERVAL, "renew logins", () -> {
+            var _ = accounts().renewal().renew();
+        });
         context.settings()
                 .access()
                 .rootPassword()

@@ -63,7 +63,7 @@ public final class Accounts {
         return logins;
     }
 
-    /** Exchanges the passwords of etcd's clients for tokens. */
+    /** Exchanges the passwords of adapters' clients for tokens. */
     public SharedLogins sharedLogins() {
         return sharedLogins;
     }

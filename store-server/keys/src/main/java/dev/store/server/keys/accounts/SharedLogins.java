@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 
 /**
- * Lets etcd clients of the same user share one login token. etcd's protocol has no logout, and its clients log in for
+ * Lets an adapter's clients of the same user share one login token. etcd and Nacos have no logout, and their clients log in for
  * every command or stream. Storing a new token each time would soon evict the logins of running clients. Instead, all
  * clients that present a user's password to this member within an hour get the same token. {@link LoginRenewal} keeps
  * the token valid while it is in use. Thread-safe.
