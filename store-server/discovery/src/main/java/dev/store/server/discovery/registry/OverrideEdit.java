@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * whose view lags therefore cannot undo a drain, and concurrent registrations still do not conflict.
  */
 final class OverrideEdit {
-    /** The interfaces whose clients cannot be told apart. */
-    private static final Set<String> ADAPTERS = Set.of("consul", "eureka");
+    /** The interfaces whose clients cannot be told apart. A write that such an adapter makes on its own has an operation id. */
+    private static final Set<String> ADAPTERS = Set.of("consul", "eureka", "nacos");
 
     private final Caller caller;
     private final InstanceKey key;
@@ -187,10 +187,10 @@ final class OverrideEdit {
     }
 
     private ByteString client() {
-        if (ADAPTERS.contains(caller.via())) {
+        OperationId operation = caller.operation();
+        if (operation == null && ADAPTERS.contains(caller.via())) {
             return ByteString.copyFromUtf8(caller.via());
         }
-        OperationId operation = caller.operation();
         return operation == null
                 ? ByteString.EMPTY
                 : ByteString.copyFromUtf8(Long.toHexString(operation.getClientId()));
