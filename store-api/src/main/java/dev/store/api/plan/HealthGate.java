@@ -89,7 +89,11 @@ public final class HealthGate {
     private long soakingSince = NEVER;
     private String shared = "";
 
-    /** @param requiresAll whether every selected instance must pass; otherwise only the expected ones, and those that have been healthy */
+    /**
+     * Creates a gate.
+     *
+     * @param requiresAll whether every selected instance must confirm the version and pass; otherwise only the expected ones, and those that have been healthy
+     */
     public HealthGate(Duration soak, Duration grace, boolean requiresAll, LongSupplier nanoTime) {
         this.soakNanos = soak.toNanos();
         this.graceNanos = grace.toNanos();
@@ -116,6 +120,12 @@ public final class HealthGate {
     public static boolean isRunning(ConfigReceipt status) {
         return status.getFailure().isEmpty()
                 && (status.getMeantVersion() == 0 || status.getMeantVersion() == status.getRunningVersion());
+    }
+
+    /** Whether a subscriber runs its target version, or has received it and cannot tell more. Only its health then shows a failure. */
+    public static boolean hasTarget(ConfigReceipt status) {
+        return isRunning(status)
+                || (status.hasReceivedVersion() && status.getReceivedVersion() == status.getMeantVersion());
     }
 
     /** The service in an id of the form SERVICE/NODE/ID; empty for an id without one. */
@@ -160,8 +170,9 @@ public final class HealthGate {
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         boolean critical = health == ConfigHealth.CONFIG_HEALTH_CRITICAL;
-        Optional<ConfigReceipt> behind =
-                rows.stream().filter(row -> !isRunning(row)).findFirst();
+        Optional<ConfigReceipt> behind = rows.stream()
+                .filter(row -> !(requiresAll ? isRunning(row) : hasTarget(row)))
+                .findFirst();
         Set<Long> streams = rows.stream().map(ConfigReceipt::getStreamId).collect(Collectors.toSet());
         boolean reconnected = !instance.streams.isEmpty() && Collections.disjoint(streams, instance.streams);
         instance.streams = streams;
@@ -180,9 +191,17 @@ public final class HealthGate {
         instance.restarting &= behind.isPresent() || unhealthy;
         instance.wasReady |= behind.isEmpty() && !unhealthy;
         instance.required = instance.selected && (instance.required || requiresAll || instance.wasHealthy);
-        instance.obstacle = behind.map(row ->
-                        row.getFailure().isEmpty() ? "does not run the version yet" : REPORTED + row.getFailure())
+        instance.obstacle = behind.map(HealthGate::whyBehind)
                 .orElse(unhealthy ? "is not healthy" : reconnected ? "has reconnected" : "");
+    }
+
+    private static String whyBehind(ConfigReceipt row) {
+        if (!row.getFailure().isEmpty()) {
+            return REPORTED + row.getFailure();
+        }
+        return hasTarget(row)
+                ? "has received the version, but cannot confirm that it runs it"
+                : "does not run the version yet";
     }
 
     private void missing(Instance instance, long now) {

@@ -20,25 +20,9 @@ import picocli.CommandLine.Parameters;
         header = "Show the rollout status of an entry: which subscriber runs which version.",
         description =
                 "TARGET is the version that the subscriber should run, SENT the version last sent to it, and RUNNING the"
-                        + " version that it has acknowledged. The command queries all members. The exit code is 1 if a"
+                        + " version that it has acknowledged. A Nacos client can only tell the version that it has RECEIVED. The command queries all members. The exit code is 1 if a"
                         + " subscriber is behind or a member does not respond.")
 final class ConfigReceipts extends CallCommand {
-    private static final Columns<ConfigReceipt> COLUMNS = new Columns<ConfigReceipt>()
-            .text("INSTANCE", "instance", receipt -> receipt.getInstance().getId())
-            .text("ADDRESS", "address", receipt -> receipt.getInstance().getAddress())
-            .text("MEMBER", "member", ConfigReceipt::getMember)
-            .number("TARGET", "meant_version", ConfigReceipt::getMeantVersion)
-            .number("SENT", "sent_version", ConfigReceipt::getSentVersion)
-            .number("RUNNING", "running_version", ConfigReceipt::getRunningVersion)
-            .field((json, receipt) -> json.field("acknowledged_at_ms", receipt.getAcknowledgedAtMs()))
-            .text("HEALTH", "health", receipt -> switch (receipt.getHealth()) {
-                case CONFIG_HEALTH_HEALTHY -> "healthy";
-                case CONFIG_HEALTH_CRITICAL -> "critical";
-                case CONFIG_HEALTH_UNSPECIFIED, UNRECOGNIZED -> "";
-            })
-            .onlyIf(receipt -> receipt.getHealthValue() != 0)
-            .text("FAILURE", "failure", ConfigReceipt::getFailure)
-            .flexible();
 
     @Parameters(index = "0", paramLabel = "ENTRY", description = "Entry name, as GROUP/NAME.")
     String entry = "";
@@ -51,7 +35,7 @@ final class ConfigReceipts extends CallCommand {
     protected int run(BlockingClient client) throws IOException {
         RolloutStatus rolloutStatus = new RolloutStatus(client, namespace(), entry);
         ConfigReceiptsResponse response = rolloutStatus.fetch();
-        Listing<ConfigReceipt> listing = listing("receipts", COLUMNS);
+        Listing<ConfigReceipt> listing = listing("receipts", columns(response));
         listing.add(response.getReceiptsList());
         listing.print("no subscribers", document -> {
             document.array("silent_members");
@@ -71,5 +55,28 @@ final class ConfigReceipts extends CallCommand {
                         && response.getSilentMembersCount() == 0
                 ? ExitCode.OK
                 : ExitCode.NO;
+    }
+
+    private static Columns<ConfigReceipt> columns(ConfigReceiptsResponse response) {
+        Columns<ConfigReceipt> columns = new Columns<ConfigReceipt>()
+                .text("INSTANCE", "instance", receipt -> receipt.getInstance().getId())
+                .text("ADDRESS", "address", receipt -> receipt.getInstance().getAddress())
+                .text("MEMBER", "member", ConfigReceipt::getMember)
+                .number("TARGET", "meant_version", ConfigReceipt::getMeantVersion)
+                .number("SENT", "sent_version", ConfigReceipt::getSentVersion);
+        if (response.getReceiptsList().stream().anyMatch(ConfigReceipt::hasReceivedVersion)) {
+            columns.number("RECEIVED", "received_version", ConfigReceipt::getReceivedVersion)
+                    .onlyIf(ConfigReceipt::hasReceivedVersion);
+        }
+        return columns.number("RUNNING", "running_version", ConfigReceipt::getRunningVersion)
+                .field((json, receipt) -> json.field("acknowledged_at_ms", receipt.getAcknowledgedAtMs()))
+                .text("HEALTH", "health", receipt -> switch (receipt.getHealth()) {
+                    case CONFIG_HEALTH_HEALTHY -> "healthy";
+                    case CONFIG_HEALTH_CRITICAL -> "critical";
+                    case CONFIG_HEALTH_UNSPECIFIED, UNRECOGNIZED -> "";
+                })
+                .onlyIf(receipt -> receipt.getHealthValue() != 0)
+                .text("FAILURE", "failure", ConfigReceipt::getFailure)
+                .flexible();
     }
 }

@@ -73,6 +73,7 @@ public final class ConfigModule implements ServerModule {
     private final AccessModule access;
     private final DiscoveryModule discovery;
     private @Nullable ConfigContext shared;
+    private @Nullable SubscriberContext subscriberContext;
     private volatile @Nullable KeyManager keys;
     private @Nullable AutoAbort autoAbort;
     private @Nullable RetentionJob retention;
@@ -91,6 +92,11 @@ public final class ConfigModule implements ServerModule {
     /** What the calls of this module share. Available once the module is open. */
     public ConfigContext context() {
         return Objects.requireNonNull(shared);
+    }
+
+    /** What the subscribers of this member share. Available once the module is open. */
+    public SubscriberContext subscribers() {
+        return Objects.requireNonNull(subscriberContext);
     }
 
     /** The versions that the instances of services run. */
@@ -204,6 +210,7 @@ public final class ConfigModule implements ServerModule {
         ports.grpc().addInternal(rolloutStatus);
         ports.grpc().add(new ReviewService(context));
         addTopic(ports, subscribers);
+        subscriberContext = subscribers;
     }
 
     private static void addTopic(Ports ports, SubscriberContext subscribers) {

@@ -67,6 +67,9 @@ final class ConfigSubscriberState {
     private final ArrayDeque<Batch> waiting = new ArrayDeque<>(1);
     private boolean lagged;
 
+    /** The version that an {@link EntryListener} has fetched; negative for any other subscriber. */
+    private volatile long receivedVersion = -1;
+
     /** Whether the subscriber may have a secret. Its error messages could quote it, also those about other entries. */
     private volatile boolean holdsSecret;
 
@@ -239,6 +242,15 @@ final class ConfigSubscriberState {
         return names;
     }
 
+    /** Whether the subscriber reads the view itself, and acknowledges nothing. */
+    boolean onlyReceives() {
+        return receivedVersion >= 0;
+    }
+
+    void setReceivedVersion(long version) {
+        receivedVersion = version;
+    }
+
     void sent(EntryName name, long version) {
         sent.put(name, version);
     }
@@ -261,12 +273,12 @@ final class ConfigSubscriberState {
 
     /** Whether the subscriber may acknowledge an entry: it was sent, or may have been sent and dropped. */
     boolean mayAcknowledge(EntryName name) {
-        return sent.containsKey(name) || (droppedDeleted && covers(name));
+        return !onlyReceives() && (sent.containsKey(name) || (droppedDeleted && covers(name)));
     }
 
     void offer(long revision, List<EntryState> states) {
         synchronized (waiting) {
-            if (!lagged) {
+            if (!lagged && !onlyReceives()) {
                 waiting.add(new Batch(revision, states));
                 if (waiting.size() > Limits.CONFIG_SUBSCRIBER_QUEUE) {
                     waiting.clear();
@@ -430,6 +442,9 @@ final class ConfigSubscriberState {
         Long version = knownVersion(name);
         if (version != null) {
             rolloutStatus.setSentVersion(version);
+        }
+        if (onlyReceives()) {
+            return rolloutStatus.setReceivedVersion(receivedVersion);
         }
         Running run = running.get(name);
         if (run != null) {

@@ -4,11 +4,17 @@ import dev.store.api.plan.HealthGate;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
 import dev.store.api.v1.ConfigHealth;
+import dev.store.api.v1.HealthStatus;
+import dev.store.api.v1.InstanceState;
 import dev.store.raft.access.NameRange;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.server.discovery.directory.Instances;
+import dev.store.server.discovery.directory.ResolvedInstance;
 import dev.store.server.discovery.request.InstanceKey;
 import dev.store.server.discovery.view.LiveInstance;
 import dev.store.server.discovery.view.ServiceView;
+import dev.store.server.discovery.view.ServiceViewDirectory;
+import java.util.Comparator;
 import java.util.List;
 
 /** Looks up the health of a subscriber in the service registry, where its id is SERVICE/NODE/ID. */
@@ -25,6 +31,9 @@ public record InstanceHealth(ServiceView services) {
     ConfigHealth of(ConfigSubscriberState subscriber) {
         String id = subscriber.instance().id();
         String service = HealthGate.service(id);
+        if (subscriber.onlyReceives()) {
+            return ofAddress(subscriber, service);
+        }
         if (service.isEmpty() || !mayBelongTo(subscriber, service)) {
             return ConfigHealth.CONFIG_HEALTH_UNSPECIFIED;
         }
@@ -38,5 +47,31 @@ public record InstanceHealth(ServiceView services) {
             }
         }
         return ConfigHealth.CONFIG_HEALTH_UNSPECIFIED;
+    }
+
+    /**
+     * A listener does not know the name of its instance. It has the worst health among the instances at its address that it could have
+     * registered. If some of those belong to the service that is named like its application, only they count.
+     */
+    private ConfigHealth ofAddress(ConfigSubscriberState listener, String application) {
+        List<InstanceState> own = new ServiceViewDirectory(services)
+                .onHost(listener.namespace(), listener.description().getAddress()).stream()
+                        .map(ResolvedInstance::state)
+                        .filter(state -> !Instances.isNode(state.getInstance())
+                                && listener.allows(RequiredPermission.write(
+                                        AccessKind.ACCESS_KIND_SERVICES,
+                                        listener.namespace(),
+                                        NameRange.of(state.getInstance().getService()))))
+                        .toList();
+        List<InstanceState> named = own.stream()
+                .filter(state -> state.getInstance().getService().equals(application))
+                .toList();
+        return (named.isEmpty() ? own : named)
+                .stream()
+                        .map(state -> state.getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL
+                                ? ConfigHealth.CONFIG_HEALTH_CRITICAL
+                                : ConfigHealth.CONFIG_HEALTH_HEALTHY)
+                        .max(Comparator.naturalOrder())
+                        .orElse(ConfigHealth.CONFIG_HEALTH_UNSPECIFIED);
     }
 }

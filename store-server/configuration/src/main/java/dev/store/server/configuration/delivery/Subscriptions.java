@@ -5,6 +5,7 @@ import dev.store.api.configuration.Receipts;
 import dev.store.api.plan.HealthGate;
 import dev.store.api.v1.ConfigAck;
 import dev.store.api.v1.ConfigAcknowledgeRequest;
+import dev.store.api.v1.ConfigHealth;
 import dev.store.api.v1.ConfigInstance;
 import dev.store.api.v1.ConfigReceipt;
 import dev.store.raft.access.AccessTable;
@@ -200,8 +201,11 @@ public final class Subscriptions implements ConfigView.Listener {
             for (ConfigSubscriberState subscriber : subscribers(name)) {
                 // The subscription of a group leaves out the secrets that its caller may not reveal.
                 boolean hidden = entries.get(i).record().getSecret() && !subscriber.allows(Secrets.permission(name));
+                // Nothing would tell whether a version works for such a subscriber.
+                boolean unjudged =
+                        subscriber.onlyReceives() && health.of(subscriber) == ConfigHealth.CONFIG_HEALTH_UNSPECIFIED;
                 ConfigReceipt.Builder status =
-                        hidden || subscriber.instance().id().isEmpty()
+                        hidden || unjudged || subscriber.instance().id().isEmpty()
                                 ? null
                                 : subscriber.rolloutStatus(name, view).orElse(null);
                 if (status != null) {

@@ -57,7 +57,7 @@ final class StageSelection {
             ConfigReleaseInstance state = ConfigReleaseInstance.newBuilder()
                     .setId(status.getInstance().getId())
                     .setHealth(status.getHealth())
-                    .setReady(HealthGate.isRunning(status) && status.getHealth() != ConfigHealth.CONFIG_HEALTH_CRITICAL)
+                    .setReady(HealthGate.hasTarget(status) && status.getHealth() != ConfigHealth.CONFIG_HEALTH_CRITICAL)
                     .build();
             byId.merge(
                     state.getId(),
