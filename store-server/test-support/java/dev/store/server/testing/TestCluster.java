@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * JVM.
  */
 public final class TestCluster implements AutoCloseable {
-    /** A value of {@code dns.listen} or {@code zookeeper.listen} that gives each node a free port. */
+    /** A value of {@code dns.listen}, {@code nacos.listen} or {@code zookeeper.listen} that gives each node a free port. */
     public static final String OWN_PORT = "own port";
 
     /** In the value of a setting, stands for each node's name. */
@@ -327,6 +327,13 @@ public final class TestCluster implements AutoCloseable {
             node.zooKeeperPort = node.zooKeeperPort == 0 ? freePort() : node.zooKeeperPort;
             flags.put("zookeeper.listen", "127.0.0.1:" + node.zooKeeperPort);
         }
+        if (OWN_PORT.equals(flags.get("nacos.listen"))) {
+            while (node.nacosPort == 0) {
+                int port = freePort();
+                node.nacosPort = FreePorts.isFree(port + 1_000) ? port : 0;
+            }
+            flags.put("nacos.listen", "127.0.0.1:" + node.nacosPort);
+        }
         flags.put("node.name", node.name);
         flags.put("node.data", directory.resolve(node.name).toString());
         flags.put("client.listen", node.clientEndpoint());
@@ -362,6 +369,7 @@ public final class TestCluster implements AutoCloseable {
         private int raftListenPort;
         private int dnsPort;
         private int zooKeeperPort;
+        private int nacosPort;
         private volatile @Nullable StoreServer server;
         private volatile @Nullable String fatal;
         private @Nullable ManagedChannel channel;
@@ -392,6 +400,11 @@ public final class TestCluster implements AutoCloseable {
         /** The DNS port, if {@code dns.listen} is {@link #OWN_PORT}. */
         public int dnsPort() {
             return dnsPort;
+        }
+
+        /** The HTTP port of Nacos, if {@code nacos.listen} is {@link #OWN_PORT}. */
+        public int nacosPort() {
+            return nacosPort;
         }
 
         /** The ZooKeeper port, if {@code zookeeper.listen} is {@link #OWN_PORT}. */

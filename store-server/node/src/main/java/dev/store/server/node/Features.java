@@ -14,6 +14,7 @@ import dev.store.server.kernel.module.Product;
 import dev.store.server.keys.KeysFeature;
 import dev.store.server.mesh.TrafficFeature;
 import dev.store.server.mesh.xds.XdsAdapter;
+import dev.store.server.nacos.NacosAdapter;
 import dev.store.server.node.console.JsonAdapter;
 import dev.store.server.node.runtime.ServerVersion;
 import dev.store.server.regions.RegionsFeature;
@@ -39,7 +40,8 @@ public final class Features {
                     new EurekaAdapter(),
                     new DnsAdapter(),
                     new XdsAdapter(),
-                    new ZooKeeperAdapter()));
+                    new ZooKeeperAdapter(),
+                    new NacosAdapter()));
 
     private Features() {}
 }

@@ -1,0 +1,189 @@
+package dev.store.server.nacos;
+
+import com.google.protobuf.ByteString;
+import dev.store.server.kernel.admission.WorkClass;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/** Translates the gRPC requests of naming and configuration. */
+final class RpcRequests {
+    private static final ByteString SUCCESS = Json.bytes(Payloads.success());
+
+    private final Shared shared;
+    private final NacosSettings settings;
+    private final Map<String, Route> routes = Map.of(
+            "ConfigQueryRequest", new Route("ConfigQueryResponse", WorkClass.CHANGE, this::query),
+            "ConfigPublishRequest", new Route("ConfigPublishResponse", WorkClass.CHANGE, this::publish),
+            "ConfigRemoveRequest", new Route("ConfigRemoveResponse", WorkClass.CHANGE, this::remove),
+            "ConfigBatchListenRequest",
+                    new Route("ConfigChangeBatchListenResponse", WorkClass.SUBSCRIPTION, this::listen),
+            "InstanceRequest", new Route("InstanceResponse", WorkClass.REGISTRATION, this::instance),
+            "PersistentInstanceRequest",
+                    new Route("InstanceResponse", WorkClass.REGISTRATION, this::persistentInstance),
+            "BatchInstanceRequest", new Route("BatchInstanceResponse", WorkClass.REGISTRATION, this::batch),
+            "ServiceQueryRequest", new Route("QueryServiceResponse", WorkClass.CHANGE, this::queryService),
+            "SubscribeServiceRequest", new Route("SubscribeServiceResponse", WorkClass.SUBSCRIPTION, this::subscribe),
+            "ServiceListRequest", new Route("ServiceListResponse", WorkClass.CHANGE, this::listServices));
+
+    /** @param notified whether the client says that it asks because it was told of a change */
+    record Call(Connection connection, RpcSender sender, Fields body, boolean notified) {}
+
+    /** Serves a request on the event loop, and completes with the JSON of the response. */
+    interface Handler {
+        CompletableFuture<ByteString> serve(Call call);
+    }
+
+    /** @param response the type of the response */
+    record Route(String response, WorkClass work, Handler handler) {}
+
+    RpcRequests(Shared shared) {
+        this.shared = shared;
+        this.settings = shared.backend().settings();
+    }
+
+    @Nullable
+    Route find(String type) {
+        return routes.get(type);
+    }
+
+    private CompletableFuture<ByteString> query(Call call) {
+        EntryId id = EntryId.of(settings, call.body());
+        boolean announced = call.notified() && call.connection().listeners().has(id);
+        return shared.reads()
+                .query(
+                        call.sender(),
+                        id,
+                        call.connection().client(),
+                        call.body().text("tag"),
+                        announced)
+                .thenApply(found -> found.map(one -> one.writeTo(Payloads.success()))
+                        .orElseGet(() -> Payloads.failure(Payloads.CONFIG_NOT_FOUND, "the entry does not exist")));
+    }
+
+    private CompletableFuture<ByteString> publish(Call call) {
+        Fields body = call.body();
+        return shared.writes()
+                .publish(
+                        call.sender(),
+                        EntryId.of(settings, body),
+                        body.text("content"),
+                        body.text("casMd5"),
+                        body.object("additionMap"))
+                .thenApply(_ -> SUCCESS);
+    }
+
+    private CompletableFuture<ByteString> remove(Call call) {
+        return shared.writes()
+                .remove(
+                        call.sender(),
+                        EntryId.of(settings, call.body()),
+                        call.body().text("tag"))
+                .thenApply(_ -> SUCCESS);
+    }
+
+    private CompletableFuture<ByteString> listen(Call call) {
+        Map<EntryId, String> md5s = new LinkedHashMap<>();
+        for (Fields context : call.body().objects("configListenContexts", Listeners.MAX_ENTRIES)) {
+            md5s.put(EntryId.of(settings, context), Listeners.md5(context.text("md5")));
+        }
+        if (!call.body().flag("listen", true)) {
+            md5s.keySet().forEach(call.connection()::stopListening);
+            md5s.clear();
+        }
+        return call.connection()
+                .listeners()
+                .listen(call.sender(), call.connection().client(), md5s)
+                .thenApply(changed -> {
+                    ObjectNode response = Payloads.success();
+                    ArrayNode list = response.putArray("changedConfigs");
+                    changed.forEach(id -> id.writeTo(list.addObject()));
+                    return Json.bytes(response);
+                });
+    }
+
+    private CompletableFuture<ByteString> instance(Call call) {
+        Fields instance = call.body().object("instance");
+        if (!instance.flag("ephemeral", true)) {
+            return persistentInstance(call);
+        }
+        return replace(call, registers(call) ? List.of(instance) : List.of());
+    }
+
+    private CompletableFuture<ByteString> batch(Call call) {
+        List<Fields> instances = call.body().objects("instances", Registrations.MAX_BATCH);
+        if (!call.body().text("type").equals("batchRegisterInstance")) {
+            throw Fields.invalid("type", call.body().text("type"), "batchRegisterInstance");
+        }
+        if (!instances.stream().allMatch(instance -> instance.flag("ephemeral", true))) {
+            throw Fields.invalid("ephemeral", "false", "only ephemeral instances in a batch");
+        }
+        return replace(call, instances);
+    }
+
+    private CompletableFuture<ByteString> replace(Call call, List<Fields> instances) {
+        return written(
+                call,
+                call.connection()
+                        .registrations()
+                        .replace(call.sender(), ServiceId.of(settings, call.body()), instances));
+    }
+
+    private CompletableFuture<ByteString> persistentInstance(Call call) {
+        InstanceForm form = new InstanceForm(
+                ServiceId.of(settings, call.body()), call.body().object("instance"));
+        return written(
+                call,
+                registers(call)
+                        ? shared.registry().register(call.sender(), form, false)
+                        : shared.registry().deregister(call.sender(), form));
+    }
+
+    /** Python writes {@code deRegisterInstance}. */
+    private static boolean registers(Call call) {
+        String type = call.body().text("type");
+        if (!type.equals("registerInstance") && !type.equalsIgnoreCase("deregisterInstance")) {
+            throw Fields.invalid("type", type, "registerInstance or deregisterInstance");
+        }
+        return type.equals("registerInstance");
+    }
+
+    private static CompletableFuture<ByteString> written(Call call, CompletableFuture<?> write) {
+        return write.thenApply(
+                _ -> Json.bytes(Payloads.success().put("type", call.body().text("type"))));
+    }
+
+    private CompletableFuture<ByteString> queryService(Call call) {
+        Fields body = call.body();
+        ServiceLists.Selection selection = new ServiceLists.Selection(
+                ServiceId.of(settings, body), body.text("cluster"), body.flag("healthyOnly", false));
+        return call.connection()
+                .subscriptions()
+                .read(call.sender(), selection, false)
+                .thenApply(RpcRequests::withServiceInfo);
+    }
+
+    private CompletableFuture<ByteString> subscribe(Call call) {
+        ServiceLists.Selection selection = new ServiceLists.Selection(
+                ServiceId.of(settings, call.body()), call.body().text("clusters"), false);
+        ServiceSubscriptions subscriptions = call.connection().subscriptions();
+        return call.body().flag("subscribe", false)
+                ? subscriptions.read(call.sender(), selection, true).thenApply(RpcRequests::withServiceInfo)
+                : CompletableFuture.completedFuture(withServiceInfo(subscriptions.unsubscribe(selection)));
+    }
+
+    private static ByteString withServiceInfo(ByteString info) {
+        return Json.with(Payloads.success(), "serviceInfo", info);
+    }
+
+    private CompletableFuture<ByteString> listServices(Call call) {
+        return shared.lists()
+                .names(call.sender(), call.body())
+                .thenApply(names -> Json.with(
+                        Payloads.success().put("count", names.count()), "serviceNames", Json.bytes(names.page())));
+    }
+}
