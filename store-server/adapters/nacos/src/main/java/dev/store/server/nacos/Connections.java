@@ -86,7 +86,7 @@ final class Connections {
                                 .mapToLong(group -> group.open.size())
                                 .sum())
                 .counter(
-                        "store_nacos_pushes_total",
+                        "store_nacos_pushes",
                         "Requests that this member has pushed to Nacos clients.",
                         pushes.sum());
     }

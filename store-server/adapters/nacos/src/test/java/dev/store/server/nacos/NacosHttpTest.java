@@ -148,14 +148,14 @@ class NacosHttpTest extends NacosNode {
 
         CompletableFuture<HttpResponse<String>> poll =
                 http().start("POST", path, form, "Long-Pulling-Timeout", "30000");
-        await("the poll", () -> RawMetrics.of(node()).contains("store_nacos_long_polls 1"));
+        await("the poll", () -> RawMetrics.of(node()).contains("store_nacos_long_polls 1.0"));
         ConfigCalls.publish(node(), ConfigCalls.text("g/polled", "x"));
 
         assertThat(poll.join().body()).isEqualTo("polled%02g%02public%01");
         assertThat(http().send("POST", path, form, "Long-Pulling-Timeout", "30000")
                         .body())
                 .isEqualTo("polled%02g%02public%01");
-        await("the end of the listeners", () -> RawMetrics.of(node()).contains("store_config_subscribers 0"));
+        await("the end of the listeners", () -> RawMetrics.of(node()).contains("store_config_subscribers 0.0"));
     }
 
     @Test
