@@ -29,6 +29,7 @@ import dev.store.server.mesh.xds.v3.DiscoveryRequest;
 import dev.store.server.mesh.xds.v3.DiscoveryResponse;
 import dev.store.server.mesh.xds.v3.Node;
 import dev.store.server.testing.DiscoveryCalls;
+import dev.store.server.testing.NacosHttp;
 import dev.store.server.testing.TestCluster;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -70,7 +71,8 @@ class SharedRegistryTest {
     @BeforeAll
     static void start() throws IOException {
         dns = TestCluster.freePort();
-        cluster = TestCluster.start(directory, 1, Map.of("dns.listen", "127.0.0.1:" + dns));
+        cluster = TestCluster.start(
+                directory, 1, Map.of("dns.listen", "127.0.0.1:" + dns, "nacos.listen", TestCluster.OWN_PORT));
     }
 
     @AfterAll
@@ -108,6 +110,12 @@ class SharedRegistryTest {
                         .path("instance")
                         .findValuesAsString("status")
                         .contains("UP"));
+        finders.put(
+                "Nacos",
+                service -> !new NacosHttp(node())
+                        .json("GET", "v1/ns/instance/list?healthyOnly=true&serviceName=" + service)
+                        .path("hosts")
+                        .isEmpty());
         finders.put("xDS", service -> xdsEndpoints(service) > 0);
         finders.put("DNS", service -> dnsAddresses(service) > 0);
         return finders;
@@ -329,6 +337,36 @@ class SharedRegistryTest {
         }
     }
 
+    private static final class ByNacos implements InstanceRegistrar {
+        private void send(String method, String service, boolean healthy) {
+            new NacosHttp(node())
+                    .ok(
+                            method,
+                            "v1/ns/instance?ip=10.0.0.1&port=80&ephemeral=false&serviceName=" + service + "&healthy="
+                                    + healthy);
+        }
+
+        @Override
+        public void register(String service) {
+            send("POST", service, true);
+        }
+
+        @Override
+        public void fail(String service) {
+            send("POST", service, false);
+        }
+
+        @Override
+        public void recover(String service) {
+            register(service);
+        }
+
+        @Override
+        public void remove(String service) {
+            send("DELETE", service, true);
+        }
+    }
+
     private static void assertSeen(String service, boolean there, String after) {
         finders()
                 .forEach((name, finder) -> TestCluster.await(name + " shows what was " + after, () -> {
@@ -370,5 +408,10 @@ class SharedRegistryTest {
     @Test
     void whatIsRegisteredByEurekaIsSeenByAll() throws Exception {
         comesAndGoes("by-eureka", new ByEureka());
+    }
+
+    @Test
+    void whatIsRegisteredByNacosIsSeenByAll() throws Exception {
+        comesAndGoes("by-nacos", new ByNacos());
     }
 }

@@ -7,6 +7,7 @@ import dev.store.api.discovery.BalancerOptions;
 import dev.store.api.discovery.ServiceBalancer;
 import dev.store.api.v1.EvacuateRequest;
 import dev.store.api.v1.ServicePolicy;
+import dev.store.server.testing.NacosHttp;
 import dev.store.server.testing.TestCluster;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -105,6 +106,12 @@ class EveryReadTest extends TwoRegions {
             assertThat(addresses(dns(service))).as("DNS").isEqualTo(all);
             assertThat(addresses(get("/v1/health/service/" + service + "?passing", "")))
                     .as("Consul")
+                    .isEqualTo(all);
+            assertThat(addresses(new NacosHttp(eu.cluster.node(0))
+                            .json("GET", "v1/ns/instance/list?healthyOnly=true&serviceName=" + service)
+                            .findValuesAsString("ip")
+                            .toString()))
+                    .as("Nacos")
                     .isEqualTo(all);
             assertThat(eu.endpoints(state == State.SUBSET ? service + "#new" : service))
                     .as("xDS")

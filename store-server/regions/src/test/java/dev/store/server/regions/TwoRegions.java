@@ -22,7 +22,7 @@ abstract class TwoRegions {
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        Map<String, String> settings = Map.of("dns.listen", TestCluster.OWN_PORT);
+        Map<String, String> settings = Map.of("dns.listen", TestCluster.OWN_PORT, "nacos.listen", TestCluster.OWN_PORT);
         eu = new Region(directory.resolve("eu"), "eu", 1, settings);
         us = new Region(directory.resolve("us"), "us", 1, settings);
         eu.linkTo(us);

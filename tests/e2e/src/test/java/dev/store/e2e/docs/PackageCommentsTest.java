@@ -33,6 +33,7 @@ class PackageCommentsTest {
         "store-server/adapters/consul, server/consul",
         "store-server/adapters/zookeeper, server/zookeeper",
         "store-server/adapters/eureka, server/eureka",
+        "store-server/adapters/nacos, server/nacos",
         "store-server/adapters/dns, server/dns",
         "store-cli, cli",
         "store-kubernetes, kubernetes",

@@ -35,6 +35,10 @@ final class Backend {
     private final OpenCalls memory;
     private final NacosSettings settings;
     private final OperationIds operations = new OperationIds();
+    private final RequestCounts requests = new RequestCounts();
+
+    /** Whether the member has caught up since it started. Before that, its state can be days old. */
+    private volatile boolean wasReady;
 
     Backend(ServerContext context, OpenCalls memory) {
         this.context = context;
@@ -80,10 +84,28 @@ final class Backend {
         return context.records().fresh(ReadOptions.getDefaultInstance());
     }
 
-    /** Like {@link #fresh}, but completes with false if no majority responds soon. */
+    /** Like {@link #fresh}, but completes with false if no majority responds soon and the member's last known state may be used. */
     CompletableFuture<Boolean> isCurrent() {
         return fresh().handle((_, failure) -> failure == null)
-                .completeOnTimeout(false, MAJORITY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+                .completeOnTimeout(false, MAJORITY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .thenApply(current -> {
+                    if (current) {
+                        wasReady = true;
+                    } else if (!wasReady) {
+                        throw notCurrent();
+                    }
+                    return current;
+                });
+    }
+
+    void observeReadiness() {
+        if (!wasReady && context.replica().info().ready()) {
+            wasReady = true;
+        }
+    }
+
+    RequestCounts requests() {
+        return requests;
     }
 
     /** Counts memory that a client makes the member hold, and returns the action that releases it. */

@@ -66,6 +66,7 @@ final class Connections {
     }
 
     void sweep() {
+        shared.backend().observeReadiness();
         groups.values().forEach(group -> group.sweep.schedule());
     }
 
@@ -79,16 +80,14 @@ final class Connections {
     }
 
     void measure(MetricsCollector metrics) {
+        shared.backend().requests().measure(metrics);
         metrics.gauge(
                         "store_nacos_connections",
                         "Open gRPC connections of Nacos clients.",
                         groups.values().stream()
                                 .mapToLong(group -> group.open.size())
                                 .sum())
-                .counter(
-                        "store_nacos_pushes",
-                        "Requests that this member has pushed to Nacos clients.",
-                        pushes.sum());
+                .counter("store_nacos_pushes", "Requests that this member has pushed to Nacos clients.", pushes.sum());
     }
 
     /** The connections of one event loop, which alone changes them. */
@@ -119,7 +118,7 @@ final class Connections {
             pushes.increment();
         }
 
-        /** Whether the member may have driven clients away: it is stopping, or has paused or been overloaded. */
+        /** Whether the member may have driven clients away: it is stopping, or this loop has stalled. */
         boolean isTroubled() {
             long now = System.nanoTime();
             return stopped || now - sweptNanos >= SLOW_NANOS || now - stalledNanos < STALL_MEMORY_NANOS;

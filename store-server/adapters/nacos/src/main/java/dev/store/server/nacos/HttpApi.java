@@ -56,7 +56,12 @@ final class HttpApi implements NonStreamingService, ClassifiedService {
         return HttpResponse.of(request.aggregate()
                 .thenCompose(whole -> Backend.start(
                                 () -> serve(new HttpCall(context, calls, params(context, whole), version)))
-                        .exceptionally(failure -> failure(version, Errors.reported(failure)))));
+                        .handle((response, failure) -> {
+                            StoreException error = failure == null ? null : Errors.reported(failure);
+                            HttpRoute route = route(context);
+                            backend.requests().add(route == null ? "OTHER" : route.name(), error);
+                            return error == null ? response : failure(version, error);
+                        })));
     }
 
     private static HttpResponse failure(int version, StoreException error) {

@@ -85,12 +85,12 @@ final class Listeners {
                 .thenApply(changed -> changed.stream().flatMap(Optional::stream).toList());
     }
 
-    /** Validates the MD5 that a client has sent. Node writes "null" for content that it does not have. */
+    /** Validates the MD5 that a client has sent.  */
     static String md5(String sent) {
         if (sent.length() > MD5_CHARACTERS) {
             throw Fields.invalid("md5", sent, MD5_CHARACTERS + " hexadecimal digits, or nothing");
         }
-        return sent.equals("null") ? "" : sent;
+        return sent;
     }
 
     private static Map<EntryId, Permit> granted(Map<EntryId, CompletableFuture<Permit>> permits) {

@@ -45,6 +45,11 @@ final class PasswordLogins {
     /** Completes with a token for the user and the password in a request. */
     CompletableFuture<String> token(Caller caller, Fields request) {
         String user = request.text("username");
+        if (backend.authorizer().isAccessControlOff()
+                && !backend.authorizer().table().users().containsKey(user)) {
+            // Checking the password would cost a hash for each client, again and again.
+            return CompletableFuture.completedFuture(NO_TOKEN);
+        }
         return backend.hold(() -> logins.token(caller, user, request.text("password")))
                 .exceptionally(failure -> {
                     StoreException error = Errors.of(failure);

@@ -154,7 +154,7 @@ final class Registrations {
         if (current != null && connection.isOpen()) {
             var _ = enqueue(
                     held.service(),
-                    slot -> slot.instances.containsValue(held)
+                    slot -> held.equals(slot.instances.get(InstanceKey.of(held.instance())))
                             ? shared.registry()
                                     .register(held.sender(), held.service(), held.instance(), connection.id())
                             : CompletableFuture.completedFuture(null));

@@ -143,10 +143,9 @@ final class RpcRequests {
                         : shared.registry().deregister(call.sender(), form));
     }
 
-    /** Python writes {@code deRegisterInstance}. */
     private static boolean registers(Call call) {
         String type = call.body().text("type");
-        if (!type.equals("registerInstance") && !type.equalsIgnoreCase("deregisterInstance")) {
+        if (!type.equals("registerInstance") && !type.equals("deregisterInstance")) {
             throw Fields.invalid("type", type, "registerInstance or deregisterInstance");
         }
         return type.equals("registerInstance");

@@ -30,10 +30,12 @@ final class RpcServices {
 
     private final Connections connections;
     private final RpcRequests requests;
+    private final RequestCounts counts;
 
     RpcServices(Shared shared, Connections connections) {
         this.connections = connections;
         this.requests = new RpcRequests(shared);
+        this.counts = shared.backend().requests();
     }
 
     /** Any unary call may be the health check that keeps instances alive. The calls that it causes are admitted by their own class. */
@@ -83,7 +85,7 @@ final class RpcServices {
     }
 
     private Payload serverCheck(Connection connection) {
-        // Go takes any response as success.
+        // A failed call sends the client to another member.
         connections.requireServing();
         return Payloads.of(
                 "ServerCheckResponse",
@@ -112,6 +114,7 @@ final class RpcServices {
                 })
                 .handle((json, failure) -> {
                     StoreException error = failure == null ? null : Errors.reported(failure);
+                    counts.add(type, error);
                     if ((error != null && error.code().retryable())
                             || System.nanoTime() - startNanos >= Connections.SLOW_NANOS) {
                         connection.loop().execute(connection::troubled);

@@ -222,7 +222,8 @@ public class SettingsLoaderTest {
 
     @Test
     void eachAdapterHasItsOwnSwitch() {
-        List<String> adapters = List.of("json", "etcd", "consul", "spring", "eureka", "dns", "xds", "zookeeper");
+        List<String> adapters =
+                List.of("json", "etcd", "consul", "spring", "eureka", "dns", "xds", "zookeeper", "nacos");
         for (String adapter : adapters) {
             ServerSettings settings =
                     load(Map.of("STORE_ADAPTERS_" + adapter.toUpperCase(Locale.ROOT), "false"), Map.of());
