@@ -138,6 +138,7 @@ nav:
           - docs/reference/etcd.md
           - docs/reference/zookeeper.md
           - docs/reference/eureka.md
+          - docs/reference/nacos.md
           - docs/reference/dns.md
       - Installation:
           - docs/reference/settings.md
