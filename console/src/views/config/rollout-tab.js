@@ -154,8 +154,11 @@ function subscriberTable(receipts, canary) {
     /** @param {Receipt} receipt */
     const status = (receipt) => {
         const { tone, label } = STATUSES[statusOf(receipt)];
-        const detail =
-            receipt.failure || (tone === "warning" ? `Has not acknowledged version ${receipt.meant_version}` : "");
+        const waiting =
+            receipt.received_version === receipt.meant_version
+                ? `Has received version ${receipt.meant_version}, but cannot confirm that it runs it`
+                : `Has not acknowledged version ${receipt.meant_version}`;
+        const detail = receipt.failure || (tone === "warning" ? waiting : "");
         return html`${badge(tone, label)}${detail ? html`<br /><small>${detail}</small>` : nothing}`;
     };
     return table(
