@@ -9,6 +9,7 @@ import dev.store.server.kernel.grpc.SubscriptionInterceptor;
 import dev.store.server.kernel.memory.OpenCalls;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.read.Reads;
+import io.grpc.Context;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.List;
@@ -81,7 +82,7 @@ final class Backend {
 
     /** Completes once the views show all earlier writes. */
     CompletableFuture<Long> fresh() {
-        return context.records().fresh(ReadOptions.getDefaultInstance());
+        return start(() -> context.records().fresh(ReadOptions.getDefaultInstance()));
     }
 
     /** Like {@link #fresh}, but completes with false if no majority responds soon and the member's last known state may be used. */
@@ -143,12 +144,18 @@ final class Backend {
         return due;
     }
 
-    /** Starts work, and turns an exception that it throws into a failed future. */
+    /**
+     * Starts work, and turns an exception that it throws into a failed future. The work does not inherit the thread's gRPC context,
+     * which may be that of another client's call.
+     */
     static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> work) {
+        Context before = Context.ROOT.attach();
         try {
             return work.get();
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
+        } finally {
+            Context.ROOT.detach(before);
         }
     }
 

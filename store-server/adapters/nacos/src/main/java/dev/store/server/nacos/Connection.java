@@ -34,7 +34,7 @@ import tools.jackson.databind.node.ObjectNode;
  * heartbeat of those instances. Only its event loop uses it, unless a method says otherwise.
  */
 final class Connection implements SubscribedClients.Client {
-    /** After a loss of the leader, a client needs up to 13 s to register elsewhere, which must fit into the rest of the time to live. */
+    /** An instance that Store has lost is registered again after its next renewal. */
     private static final long RENEWAL_NANOS = Duration.ofSeconds(4).toNanos();
 
     /** An idle client sends a health check every 5 to 10 s. After this silence the server asks. */

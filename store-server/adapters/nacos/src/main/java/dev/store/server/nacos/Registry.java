@@ -37,14 +37,17 @@ import java.util.stream.Stream;
 
 /** The writes of naming, as calls of the discovery service. */
 final class Registry {
-    /** The time to live of an instance that lives as long as its connection. */
-    static final Duration CONNECTION_TTL = Duration.ofSeconds(20);
+    /**
+     * The time to live of an instance that lives as long as its connection. If the member's host dies, the Java client needs up to 10 s
+     * until its next health check, 13 s until that has failed, and 6 s to connect and register elsewhere.
+     */
+    private static final Duration CONNECTION_TTL = Duration.ofSeconds(30);
 
     /** The registration of the instances that belong to no connection. */
     private static final String UNCONNECTED = "nacos";
 
     /** How long an instance stays in the lists as unhealthy if its connection has ended without a deregistration. */
-    private static final Duration CONNECTION_LINGER = Duration.ofSeconds(10);
+    private static final Duration CONNECTION_LINGER = Duration.ofSeconds(5);
 
     private static final int BEAT_MILLIS = 5_000;
     private static final int UNHEALTHY_MILLIS = 15_000;

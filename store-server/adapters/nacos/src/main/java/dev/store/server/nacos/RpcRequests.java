@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -14,28 +13,31 @@ import tools.jackson.databind.node.ObjectNode;
 final class RpcRequests {
     private static final ByteString SUCCESS = Json.bytes(Payloads.success());
 
+    /** By the type of the request. */
+    static final Map<String, Route> ROUTES = Map.of(
+            "ConfigQueryRequest", new Route("ConfigQueryResponse", WorkClass.CHANGE, RpcRequests::query),
+            "ConfigPublishRequest", new Route("ConfigPublishResponse", WorkClass.CHANGE, RpcRequests::publish),
+            "ConfigRemoveRequest", new Route("ConfigRemoveResponse", WorkClass.CHANGE, RpcRequests::remove),
+            "ConfigBatchListenRequest",
+                    new Route("ConfigChangeBatchListenResponse", WorkClass.SUBSCRIPTION, RpcRequests::listen),
+            "InstanceRequest", new Route("InstanceResponse", WorkClass.REGISTRATION, RpcRequests::instance),
+            "PersistentInstanceRequest",
+                    new Route("InstanceResponse", WorkClass.REGISTRATION, RpcRequests::persistentInstance),
+            "BatchInstanceRequest", new Route("BatchInstanceResponse", WorkClass.REGISTRATION, RpcRequests::batch),
+            "ServiceQueryRequest", new Route("QueryServiceResponse", WorkClass.CHANGE, RpcRequests::queryService),
+            "SubscribeServiceRequest",
+                    new Route("SubscribeServiceResponse", WorkClass.SUBSCRIPTION, RpcRequests::subscribe),
+            "ServiceListRequest", new Route("ServiceListResponse", WorkClass.CHANGE, RpcRequests::listServices));
+
     private final Shared shared;
     private final NacosSettings settings;
-    private final Map<String, Route> routes = Map.of(
-            "ConfigQueryRequest", new Route("ConfigQueryResponse", WorkClass.CHANGE, this::query),
-            "ConfigPublishRequest", new Route("ConfigPublishResponse", WorkClass.CHANGE, this::publish),
-            "ConfigRemoveRequest", new Route("ConfigRemoveResponse", WorkClass.CHANGE, this::remove),
-            "ConfigBatchListenRequest",
-                    new Route("ConfigChangeBatchListenResponse", WorkClass.SUBSCRIPTION, this::listen),
-            "InstanceRequest", new Route("InstanceResponse", WorkClass.REGISTRATION, this::instance),
-            "PersistentInstanceRequest",
-                    new Route("InstanceResponse", WorkClass.REGISTRATION, this::persistentInstance),
-            "BatchInstanceRequest", new Route("BatchInstanceResponse", WorkClass.REGISTRATION, this::batch),
-            "ServiceQueryRequest", new Route("QueryServiceResponse", WorkClass.CHANGE, this::queryService),
-            "SubscribeServiceRequest", new Route("SubscribeServiceResponse", WorkClass.SUBSCRIPTION, this::subscribe),
-            "ServiceListRequest", new Route("ServiceListResponse", WorkClass.CHANGE, this::listServices));
 
     /** @param notified whether the client says that it asks because it was told of a change */
     record Call(Connection connection, RpcSender sender, Fields body, boolean notified) {}
 
     /** Serves a request on the event loop, and completes with the JSON of the response. */
     interface Handler {
-        CompletableFuture<ByteString> serve(Call call);
+        CompletableFuture<ByteString> serve(RpcRequests requests, Call call);
     }
 
     /** @param response the type of the response */
@@ -44,11 +46,6 @@ final class RpcRequests {
     RpcRequests(Shared shared) {
         this.shared = shared;
         this.settings = shared.backend().settings();
-    }
-
-    @Nullable
-    Route find(String type) {
-        return routes.get(type);
     }
 
     private CompletableFuture<ByteString> query(Call call) {

@@ -10,7 +10,6 @@ import dev.store.server.kernel.grpc.UnaryResponses;
 import dev.store.server.nacos.wire.BiRequestStreamGrpc;
 import dev.store.server.nacos.wire.Payload;
 import dev.store.server.nacos.wire.RequestGrpc;
-import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
@@ -61,9 +60,8 @@ final class RpcServices {
 
     private ServerCall.Listener<Payload> unary(ServerCall<Payload, Payload> call, Metadata headers) {
         Channel channel = channel(call);
-        return ServerCalls.<Payload, Payload>asyncUnaryCall((request, response) ->
-                        // A write must not be cancelled halfway because its client has timed out.
-                        Context.ROOT.run(() -> UnaryResponses.respond(response, () -> respond(channel, request))))
+        return ServerCalls.<Payload, Payload>asyncUnaryCall(
+                        (request, response) -> UnaryResponses.respond(response, () -> respond(channel, request)))
                 .startCall(call, headers);
     }
 
@@ -101,7 +99,7 @@ final class RpcServices {
         } else if (type.equals("HealthCheckRequest")) {
             return CompletableFuture.completedFuture(HEALTHY);
         }
-        RpcRequests.Route route = requests.find(type);
+        RpcRequests.Route route = RpcRequests.ROUTES.get(type);
         if (route == null) {
             return error(
                     Payloads.UNKNOWN_TYPE,
@@ -110,7 +108,7 @@ final class RpcServices {
         long startNanos = System.nanoTime();
         return Backend.start(() -> {
                     connections.requireServing();
-                    return route.handler().serve(call(connection, type, route, request));
+                    return route.handler().serve(requests, call(connection, type, route, request));
                 })
                 .handle((json, failure) -> {
                     StoreException error = failure == null ? null : Errors.reported(failure);
@@ -132,7 +130,7 @@ final class RpcServices {
                 connection.peer(), Sender.credential(token), Backend.VIA, type, route.work(), null, null);
         return new RpcRequests.Call(
                 connection,
-                new RpcSender(connections.local(), client),
+                new RpcSender(connections.local(), client, connection.loop()),
                 body(request),
                 "true".equals(headers.get("notify")));
     }
@@ -157,8 +155,7 @@ final class RpcServices {
                 connection.heard();
                 // All other messages are acknowledgements, which do not say that anything was applied.
                 if (message.getMetadata().getType().equals("ConnectionSetupRequest")) {
-                    Context.ROOT.run(
-                            () -> connection.setUp(message.getMetadata().getClientIp(), body(message)));
+                    connection.setUp(message.getMetadata().getClientIp(), body(message));
                 }
                 call.request(1);
             }
@@ -170,12 +167,12 @@ final class RpcServices {
 
             @Override
             public void onHalfClose() {
-                Context.ROOT.run(connection::disconnected);
+                connection.disconnected();
             }
 
             @Override
             public void onCancel() {
-                Context.ROOT.run(connection::disconnected);
+                connection.disconnected();
             }
 
             @Override

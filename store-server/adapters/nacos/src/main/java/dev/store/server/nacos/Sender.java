@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The client of one request, with its credential. */
 interface Sender {
-    /** A channel whose calls are made as this client. */
+    /** A channel whose calls are made as this client, and complete on the event loop of its request. */
     Channel channel();
 
     /** Authenticates the client, and checks its permissions. The check throws to deny the request. */
@@ -28,7 +28,7 @@ interface Sender {
     }
 
     default <Q, A> CompletableFuture<A> call(MethodDescriptor<Q, A> method, Q request) {
-        return AdapterCalls.call(channel(), method, request);
+        return Backend.start(() -> AdapterCalls.call(channel(), method, request));
     }
 
     /** Returns the value of an {@code authorization} header for a token; null if the token stands for no credential. */

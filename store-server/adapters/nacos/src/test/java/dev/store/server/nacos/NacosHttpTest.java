@@ -126,6 +126,13 @@ class NacosHttpTest extends NacosNode {
     }
 
     @Test
+    void contentInTheQueryMayHaveSeveralLines() {
+        http().ok("POST", "v1/cs/configs?group=g&dataId=lines&content=a%3D1%0D%0A%09b%3D2");
+
+        assertThat(http().ok("GET", "v1/cs/configs?group=g&dataId=lines")).isEqualTo("a=1\r\n\tb=2");
+    }
+
+    @Test
     void searchPagesThroughMatchingEntries() {
         for (String name : List.of("a:1.yaml", "a:2.yaml", "a:3.json")) {
             http().ok("POST", "v1/cs/configs?tenant=search&group=g&content=x&dataId=" + name);
