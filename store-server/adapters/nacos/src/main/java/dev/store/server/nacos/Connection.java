@@ -24,7 +24,9 @@ import java.util.Map;
 import java.util.SequencedSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
@@ -47,6 +49,9 @@ final class Connection implements SubscribedClients.Client {
     private static final long TROUBLE_NANOS = Duration.ofSeconds(30).toNanos();
 
     private static final long PERMIT_CHECK_NANOS = Duration.ofMinutes(1).toNanos();
+    /** Go sends requests 100 ms after its setup, which may still wait in the admission queue. */
+    private static final long SETUP_WAIT_MILLIS = 2_000;
+
     private static final int CONNECTION_BYTES = 2_000;
 
     private final String id = UUID.randomUUID().toString();
@@ -139,8 +144,16 @@ final class Connection implements SubscribedClients.Client {
         return listeners;
     }
 
-    /** Completes with true once the client has set the connection up, or with false if it is closed first. */
+    /** Completes on the event loop once the connection is set up or closed. It is closed if the setup does not arrive soon. */
     CompletableFuture<Boolean> whenSetUp() {
+        if (!setUp.isDone()) {
+            Future<?> timeout = loop().schedule(
+                            () -> close(new StoreException(
+                                    ErrorCode.DEADLINE_EXCEEDED, "the client has sent a request, but no setup")),
+                            SETUP_WAIT_MILLIS,
+                            TimeUnit.MILLISECONDS);
+            var _ = setUp.thenRun(() -> timeout.cancel(false));
+        }
         return setUp;
     }
 

@@ -17,13 +17,10 @@ import io.grpc.stub.ServerCalls;
 import io.netty.channel.Channel;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** The two gRPC methods of Nacos. Unary calls belong to the stream on the same TCP connection, and each payload has its own credential. */
 final class RpcServices {
-    /** Go sends requests 100 ms after its setup, which may still wait in the admission queue. */
-    private static final long SETUP_WAIT_MILLIS = 2_000;
 
     private static final Payload HEALTHY = Payloads.of("HealthCheckResponse", Json.bytes(Payloads.success()));
 
@@ -72,14 +69,7 @@ final class RpcServices {
         if (begins) {
             return CompletableFuture.completedFuture(serverCheck(connection));
         }
-        if (connection.whenSetUp().isDone()) {
-            return serve(connection, request);
-        }
-        return connection
-                .whenSetUp()
-                .copy()
-                .completeOnTimeout(false, SETUP_WAIT_MILLIS, TimeUnit.MILLISECONDS)
-                .thenComposeAsync(_ -> serve(connection, request), connection.loop());
+        return connection.whenSetUp().thenCompose(_ -> serve(connection, request));
     }
 
     private Payload serverCheck(Connection connection) {

@@ -43,6 +43,11 @@ final class ServiceSubscriptions {
                                     Subscription subscription = subscribe
                                             ? subscribe(selection, permit, hosts)
                                             : subscriptions.get(selection);
+                                    if (subscription != null && hosts.hash() != subscription.sentHash) {
+                                        // The client may replace a newer pushed list with this response.
+                                        subscription.mustPush = true;
+                                        subscription.wake();
+                                    }
                                     return selection.serviceInfo(
                                             selection.service().name(),
                                             hosts,

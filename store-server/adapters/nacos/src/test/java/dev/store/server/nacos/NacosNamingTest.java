@@ -229,6 +229,7 @@ class NacosNamingTest extends NacosNode {
     void requestWaitsBrieflyForTheSetup() {
         try (RpcClient client = new RpcClient(node())) {
             client.fails(301, "HealthCheck", "{}");
+            client.ok("ServerCheck", "{}");
 
             CompletableFuture<JsonNode> early = client.send("HealthCheck", "{}");
             client.open("10.0.0.1", "{}");
