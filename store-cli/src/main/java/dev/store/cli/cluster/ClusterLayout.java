@@ -39,8 +39,8 @@ record ClusterLayout(
     /** The maximum number of nodes. */
     static final int NODES_MAX = 9;
 
-    private static final int PORT_MIN = 1024;
-    private static final int PORT_MAX = 65_535;
+    static final int PORT_MIN = 1024;
+    static final int PORT_MAX = 65_535;
     private static final String FILE = "cluster.properties";
 
     /** Creates the layout of a cluster without TLS and access control. */

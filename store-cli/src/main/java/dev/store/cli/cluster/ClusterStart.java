@@ -32,6 +32,7 @@ import picocli.CommandLine.Option;
             "  store cluster start",
             "  store cluster start --secure",
             "  store cluster start --regions eu,us",
+            "  store cluster start --nacos-port 8848",
             "  store cluster start --nodes 5 --dir /tmp/five --base-port 17400"
         })
 final class ClusterStart extends LocalCommand {
@@ -83,6 +84,15 @@ final class ClusterStart extends LocalCommand {
     @Nullable
     String regions;
 
+    @Option(
+            names = "--nacos-port",
+            paramLabel = "PORT",
+            order = 7,
+            description =
+                    "Also serve Nacos' clients, usually on 8848; node n adds 10*(n-1). Later starts keep the ports.")
+    @Nullable
+    Integer nacosPort;
+
     ClusterStart(Context context) {
         super(context);
     }
@@ -100,7 +110,8 @@ final class ClusterStart extends LocalCommand {
         ClusterLayout layout = layout(directory);
         LocalCluster cluster = new LocalCluster(layout, LocalOptions.launcher(context.environment()));
         progress.status("starting " + layout.size() + " nodes in " + directory);
-        cluster.start(Durations.parseMillis("--wait", wait), progress);
+        LocalNacosPorts nacos = nacosPort == null ? null : new LocalNacosPorts(layout, nacosPort);
+        cluster.start(Durations.parseMillis("--wait", wait), progress, nacos);
         progress.clear();
         String contextName = layout.secure()
                 ? LocalContext.use(layout, new LocalSecurity(layout.directory()), context.environment())
@@ -124,7 +135,7 @@ final class ClusterStart extends LocalCommand {
             }
             context.println(document.endArray().endObject().take());
         } else {
-            printNextSteps(layout, contextName);
+            printNextSteps(layout, contextName, nacos);
         }
         return ExitCode.OK;
     }
@@ -134,6 +145,10 @@ final class ClusterStart extends LocalCommand {
         if (secure || proxyCertificates != null) {
             throw new IllegalArgumentException(
                     "--secure: given for local regions (expected: not given; they have no TLS)");
+        }
+        if (nacosPort != null) {
+            throw new IllegalArgumentException(
+                    "--nacos-port: given for local regions (expected: nacos.listen in each node's store.yaml)");
         }
         if (ClusterLayout.read(wanted.directory()).isPresent()
                 || !saved.orElse(wanted).equals(wanted)) {
@@ -223,9 +238,13 @@ final class ClusterStart extends LocalCommand {
         }
     }
 
-    private void printNextSteps(ClusterLayout layout, String contextName) throws IOException {
+    private void printNextSteps(ClusterLayout layout, String contextName, @Nullable LocalNacosPorts nacos)
+            throws IOException {
         boolean standard = layout.basePort() == BASE_PORT_DEFAULT && layout.size() <= NODES_DEFAULT;
         context.println("endpoints " + layout.endpointText());
+        if (nacos != null) {
+            context.println("nacos     " + nacos.addresses());
+        }
         context.println("directory " + layout.directory());
         context.println("console   " + layout.consoleUrl());
         if (layout.secure()) {

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Starts, stops and deletes a cluster of node processes on this machine. */
 final class LocalCluster {
@@ -51,6 +52,11 @@ final class LocalCluster {
 
     /** Starts the nodes that are not running, and waits until all of them know a leader. */
     void start(long timeoutMillis, Progress progress) throws IOException {
+        start(timeoutMillis, progress, null);
+    }
+
+    /** @param nacos the ports to add to the nodes' settings first; null for none */
+    void start(long timeoutMillis, Progress progress, @Nullable LocalNacosPorts nacos) throws IOException {
         ClusterDirectory.requireUsable(layout.directory());
         try (FileChannel lock = ClusterDirectory.lock(layout.directory())) {
             List<LocalNode> absent = new ArrayList<>();
@@ -58,6 +64,9 @@ final class LocalCluster {
                 if (process(node).running().isEmpty()) {
                     absent.add(node);
                 }
+            }
+            if (nacos != null) {
+                nacos.check(absent);
             }
             if (absent.isEmpty() && !awaitsAccessControl()) {
                 throw new LocalFailure(
@@ -73,6 +82,9 @@ final class LocalCluster {
             }
             if (ClusterLayout.read(layout.directory()).isEmpty()) {
                 layout.write();
+            }
+            if (nacos != null) {
+                nacos.write();
             }
             List<NodeProcess> started = new ArrayList<>();
             for (LocalNode node : absent) {

@@ -17,8 +17,8 @@ final class PortCheck {
     private PortCheck() {}
 
     static void requireFree(LocalNode node) {
-        require(node, node.clientPort(), "for clients");
-        require(node, node.clientPort() + 1, "for other members");
+        require(node, node.clientPort(), "for clients", "--base-port");
+        require(node, node.clientPort() + 1, "for other members", "--base-port");
     }
 
     /** A warning if the node will run without its ZooKeeper port, which is also the default port of the Kubernetes sync. */
@@ -32,13 +32,14 @@ final class PortCheck {
                         + use);
     }
 
-    private static void require(LocalNode node, int port, String what) {
+    /** @param option moves the port */
+    static void require(LocalNode node, int port, String what, String option) {
         Optional<String> use = conflict(port);
         if (use.isPresent()) {
             throw new LocalFailure(
                     "PORT_IN_USE",
                     "port " + port + ", which " + node.name() + " needs " + what + ", " + use.get(),
-                    "Stop the process that uses the port, or start the cluster on other ports with --base-port.",
+                    "Stop the process that uses the port, or start the cluster on other ports with " + option + ".",
                     ExitCode.CONFLICT);
         }
     }

@@ -362,4 +362,21 @@ class LocalClusterTest {
                     .contains("store cluster start");
         }
     }
+
+    @Test
+    void nacosPortsAreAddedOnceAndOnlyToStoppedNodes() throws IOException {
+        ClusterLayout layout = new ClusterLayout(directory, 2, 17_400);
+        layout.write();
+        LocalNacosPorts nacos = new LocalNacosPorts(layout, 18_848);
+        assertThatThrownBy(() -> nacos.check(List.of())).hasMessageContaining("running without Nacos' ports");
+
+        nacos.write();
+        nacos.write();
+        nacos.check(List.of());
+
+        assertThat(Files.readString(layout.node(2).config())).containsOnlyOnce("nacos:\n  listen: 127.0.0.1:18858\n");
+        assertThatThrownBy(() -> new LocalNacosPorts(layout, 18_849).check(List.of()))
+                .hasMessageContaining("other settings for Nacos");
+        assertThatThrownBy(() -> new LocalNacosPorts(layout, 64_600)).hasMessageContaining("--nacos-port: 64600");
+    }
 }
