@@ -68,6 +68,7 @@ nav:
           - docs/compatibility/etcd.md
           - docs/compatibility/zookeeper.md
           - docs/compatibility/eureka.md
+          - docs/compatibility/nacos.md
           - docs/compatibility/spring.md
           - docs/compatibility/dns.md
   - Operations:
@@ -177,3 +178,7 @@ nav:
       - CHANGELOG.md
       - clients/README.md
       - console/README.md
+  - 中文:
+      - 概览: README.zh-CN.md
+      - docs/zh/getting-started.md
+      - docs/zh/nacos.md

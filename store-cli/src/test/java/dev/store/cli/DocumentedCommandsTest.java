@@ -41,7 +41,7 @@ class DocumentedCommandsTest {
 
     private static List<Path> pages() throws IOException {
         try (Stream<Path> files = Files.walk(Path.of("..", "docs"))) {
-            return Stream.concat(Stream.of(Path.of("..", "README.md")), files)
+            return Stream.concat(Stream.of(Path.of("..", "README.md"), Path.of("..", "README.zh-CN.md")), files)
                     .filter(file -> file.toString().endsWith(".md"))
                     .toList();
         }

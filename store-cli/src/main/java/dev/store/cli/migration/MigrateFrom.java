@@ -178,7 +178,8 @@ final class MigrateFrom extends CallCommand {
         List<String> notes = new ArrayList<>();
         notes.add("Nacos' namespace " + id + " is copied into the namespace " + namespace + ".");
         if (!namespace.equals(served)) {
-            notes.add("Warning: Nacos' clients find it only if the members have an alias for " + id + ".");
+            notes.add("Warning: Nacos' clients find it only with the alias " + id + "=" + namespace
+                    + " in the setting nacos.namespaces.");
         }
         return new NacosMigration(
                 new NacosSource(new NacosApi(server, id), prefix, follow),

@@ -132,7 +132,7 @@ final class NacosPlan {
     List<String> notes() {
         List<String> notes = new ArrayList<>();
         note(notes, "Warning: malformed for their type, and therefore copied as text", malformed);
-        note(notes, "Stored as secrets, which Nacos' clients get only if a setting allows it", secrets);
+        note(notes, "Stored as secrets, which Nacos' clients get only with the setting nacos.serve-secrets", secrets);
         note(notes, "Already the same in Store, and from now on replaced or deleted like copies", adopted);
         return notes;
     }

@@ -78,7 +78,10 @@ class NacosMigrationIT {
         fill(101);
 
         assertThat(migrate(8, options + " --dry-run"))
-                .contains("106 missing in Store", "copied as text: DEFAULT_GROUP/broken.yaml", "alias for public");
+                .contains(
+                        "106 missing in Store",
+                        "copied as text: DEFAULT_GROUP/broken.yaml",
+                        "alias public=" + namespace);
         assertThat(migrate(0, options))
                 .contains("verified: the source and Store have the same 106 entries", "not checked: other namespaces");
         assertThat(store(0, "config get DEFAULT_GROUP/shop -o json"))
@@ -238,7 +241,7 @@ class NacosMigrationIT {
         }
     }
 
-    private static void await(Process process, File output, String text) {
+    static void await(Process process, File output, String text) {
         Await.until(
                 Await.TIMEOUT,
                 text,

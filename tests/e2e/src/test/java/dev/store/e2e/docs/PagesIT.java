@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.store.api.client.StoreClient;
 import dev.store.harness.Distribution;
+import dev.store.harness.Ports;
 import dev.store.harness.StoreCommand;
 import java.io.File;
 import java.nio.file.Files;
@@ -25,6 +26,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(1_200)
 class PagesIT {
     private static final int BASE = StoreCommand.freeBasePort();
+    /** The first node's port for Nacos' clients. Its gRPC port is 1000 higher. */
+    private static final int NACOS = Ports.freeBlock(1_030);
+
     private static final String ENDPOINTS =
             "127.0.0.1:" + BASE + ",127.0.0.1:" + (BASE + 10) + ",127.0.0.1:" + (BASE + 20);
 
@@ -45,8 +49,9 @@ class PagesIT {
 
     @BeforeAll
     static void startTheCluster() {
-        StoreCommand.Result started =
-                store(shared).shell("STORE_NODE_WARM_UP=false bin/store cluster start --base-port " + BASE);
+        StoreCommand.Result started = store(shared)
+                .shell("STORE_NODE_WARM_UP=false bin/store cluster start --base-port " + BASE + " --nacos-port "
+                        + NACOS);
         assertThat(started.exitCode()).as(started.output()).isZero();
     }
 
@@ -66,7 +71,8 @@ class PagesIT {
         return Snippet.of(page).stream()
                 .filter(snippet -> snippet.notRun().isEmpty())
                 .filter(snippet -> List.of("", "yaml").contains(snippet.language()))
-                .map(snippet -> snippet.at(BASE))
+                .map(snippet ->
+                        snippet.at(BASE).withLines(text -> text.replace("127.0.0.1:8848", "127.0.0.1:" + NACOS)))
                 .toList();
     }
 

@@ -33,7 +33,7 @@ record Snippet(
     static List<String> pages() {
         Path root = MarkdownTable.root();
         try (Stream<Path> files = Files.walk(root.resolve("docs"))) {
-            return Stream.concat(Stream.of(root.resolve("README.md")), files)
+            return Stream.concat(Stream.of(root.resolve("README.md"), root.resolve("README.zh-CN.md")), files)
                     .filter(file -> file.toString().endsWith(".md"))
                     .map(file -> root.relativize(file).toString())
                     .sorted()

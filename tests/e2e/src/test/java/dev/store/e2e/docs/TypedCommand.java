@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 
 /**
  * One shell command of a page. Its comment is interpreted: {@code # in another terminal} leaves it running, {@code ^C
- * in the other terminal} first interrupts such commands, and {@code # exit code 1} gives the expected exit code.
+ * in the other terminal} first interrupts such commands, and {@code # exit code 1} gives the expected exit code. The Chinese pages
+ * say the first and the last in Chinese.
  *
  * @param at the page and line of its block
  * @param text the command, which may have several lines
@@ -17,7 +18,7 @@ import java.util.regex.Pattern;
 record TypedCommand(String at, String text, List<String> shown) {
     private static final String PROMPT = "$ ";
     private static final Pattern HERE_DOCUMENT = Pattern.compile("<<'(\\w+)'");
-    private static final Pattern EXIT_CODE = Pattern.compile("#.* ?exit code (\\d+)");
+    private static final Pattern EXIT_CODE = Pattern.compile("#.*(?:exit code|退出码) (\\d+)");
 
     /**
      * Parses the commands of a block. With prompts, the lines below a command are its output. Without prompts, each
@@ -62,7 +63,7 @@ record TypedCommand(String at, String text, List<String> shown) {
     }
 
     boolean isInAnotherTerminal() {
-        return text.contains("# in another terminal");
+        return text.contains("# in another terminal") || text.contains("# 在另一个终端");
     }
 
     boolean endsTheOthers() {
