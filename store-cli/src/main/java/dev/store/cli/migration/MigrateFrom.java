@@ -168,10 +168,11 @@ final class MigrateFrom extends CallCommand {
                 sourceNamespace, List.of("", "default").contains(namespace()) ? "public" : namespace());
         require(id.matches("[\\w-]{1,128}"), "--source-namespace: invalid (expected: the id of a Nacos namespace)");
         require(
-                !namespace().equals("public"),
+                !(cluster.hasNamespaceOption() && namespace().equals("public")),
                 "--namespace: public (expected: default, which is Store's name for that namespace of Nacos)");
         String served = NacosNames.namespace(id).orElse("");
-        String namespace = namespace().isEmpty() ? served : namespace();
+        // The target need not be empty, so the namespace of a context must not receive the entries of another one.
+        String namespace = cluster.hasNamespaceOption() ? namespace() : served;
         require(
                 !namespace.isEmpty(),
                 "--namespace is missing, and the id " + id + " cannot be the name of Store's namespace");

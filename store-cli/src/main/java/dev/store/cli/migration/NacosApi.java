@@ -40,8 +40,13 @@ final class NacosApi {
         }
     }
 
-    /** @param summary changes with the listed fields of the entry; empty if they say nothing about its content */
-    record Row(Name name, String summary) {}
+    /**
+     * An entry in a list.
+     *
+     * @param summary changes with the listed fields
+     * @param md5 of the content that was listed
+     */
+    record Row(Name name, String summary, String md5) {}
 
     /**
      * One page of a list.
@@ -90,9 +95,8 @@ final class NacosApi {
 
     private Row row(JsonObject item) {
         Name name = new Name(required(item, v3 ? "groupName" : "group"), required(item, "dataId"));
-        boolean showsContent =
-                !field(item, "md5").isEmpty() || !field(item, "content").isEmpty();
-        return new Row(name, showsContent ? NacosEntry.digest("SHA-256", item.toString()) : "");
+        String md5 = v3 ? field(item, "md5") : NacosEntry.digest("MD5", field(item, "content"));
+        return new Row(name, NacosEntry.digest("SHA-256", item.toString()), md5);
     }
 
     /** Reads an entry; null if Nacos says that it does not exist. */

@@ -60,6 +60,10 @@ record NacosEntry(NacosApi.Name name, ConfigDraft draft, NacosStamp stamp, Strin
         }
     }
 
+    String md5() {
+        return digest("MD5", draft.getContent().toStringUtf8());
+    }
+
     NacosEntry asText() {
         return new NacosEntry(
                 name, draft.toBuilder().setType(ConfigType.CONFIG_TYPE_TEXT).build(), stamp, obstacle);

@@ -5,6 +5,7 @@ import dev.store.cli.error.ExitCode;
 import dev.store.cli.error.LocalFailure;
 import dev.store.cli.migration.NacosApi.Name;
 import dev.store.cli.migration.NacosApi.Page;
+import dev.store.cli.migration.NacosApi.Row;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -15,8 +16,8 @@ import java.util.function.LongConsumer;
 final class NacosSource {
     private static final int LIST_ATTEMPTS = 5;
 
-    /** An entry, and the summary that the list had before it was read. */
-    private record Known(String summary, NacosEntry entry) {}
+    /** An entry, and the row that has listed the same content. */
+    private record Known(Row row, NacosEntry entry) {}
 
     private final NacosApi api;
     private final String prefix;
@@ -42,21 +43,23 @@ final class NacosSource {
      * @param storeCluster the id of the target's cluster
      */
     Map<ConfigKey, NacosEntry> scan(Collection<Name> copied, long storeCluster, LongConsumer progress) {
-        Map<Name, String> summaries = list(storeCluster);
-        copied.forEach(name -> summaries.putIfAbsent(name, ""));
-        summaries.keySet().removeIf(name -> !name.toString().startsWith(prefix));
+        Map<Name, Row> rows = list(storeCluster);
+        copied.forEach(name -> rows.putIfAbsent(name, new Row(name, "", "")));
+        rows.keySet().removeIf(name -> !name.toString().startsWith(prefix));
         Map<Name, Known> read = new HashMap<>();
         Map<ConfigKey, NacosEntry> entries = new LinkedHashMap<>();
         long bytes = 0;
-        for (Map.Entry<Name, String> row : summaries.entrySet()) {
-            Known last = known.get(row.getKey());
-            NacosEntry entry =
-                    last != null && last.summary.equals(row.getValue()) ? last.entry : api.read(row.getKey());
+        for (Row row : rows.values()) {
+            Known last = known.get(row.name());
+            boolean unchanged = last != null && last.row.equals(row);
+            NacosEntry entry = last != null && unchanged ? last.entry : api.read(row.name());
             if (entry == null) {
                 continue;
             }
-            if (polls && !row.getValue().isEmpty() && entry.obstacle().isEmpty()) {
-                read.put(row.getKey(), new Known(row.getValue(), entry));
+            // An entry can change between the list and the read, and then change back.
+            if (polls
+                    && (unchanged || (entry.obstacle().isEmpty() && entry.md5().equals(row.md5())))) {
+                read.put(row.name(), new Known(row, entry));
             }
             entries.merge(
                     entry.draft().getKey(),
@@ -71,9 +74,9 @@ final class NacosSource {
     }
 
     /** Pages shift when an entry is created or deleted, so a list counts only if it is as long as each of its pages says. */
-    private Map<Name, String> list(long storeCluster) {
+    private Map<Name, Row> list(long storeCluster) {
         for (int attempt = 0; attempt < LIST_ATTEMPTS; attempt++) {
-            Map<Name, String> summaries = new LinkedHashMap<>();
+            Map<Name, Row> rows = new LinkedHashMap<>();
             Page first = api.list(group(prefix), 1);
             if (first.storeCluster().equals(Long.toUnsignedString(storeCluster))) {
                 throw new IllegalArgumentException(
@@ -82,12 +85,12 @@ final class NacosSource {
             Mirror.requireHeap(first.total(), 0);
             Page page = first;
             for (int number = 2; page.total() == first.total(); number++) {
-                int before = summaries.size();
-                page.rows().forEach(row -> summaries.put(row.name(), row.summary()));
-                if (summaries.size() == first.total()) {
-                    return summaries;
+                int before = rows.size();
+                page.rows().forEach(row -> rows.put(row.name(), row));
+                if (rows.size() == first.total()) {
+                    return rows;
                 }
-                if (summaries.size() == before || summaries.size() > first.total()) {
+                if (rows.size() == before || rows.size() > first.total()) {
                     break;
                 }
                 page = api.list(group(prefix), number);

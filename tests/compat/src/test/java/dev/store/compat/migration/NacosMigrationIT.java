@@ -205,6 +205,16 @@ class NacosMigrationIT {
     }
 
     @Test
+    void onlyTheOptionChoosesAnotherNamespaceThanThatOfTheClients() {
+        fill(1);
+        StoreCommand command = cluster.command(cluster.directory());
+        String line = "STORE_NAMESPACE=production bin/store migrate from nacos " + nacos.address()
+                + " --source-credential login --source-namespace ";
+        assertThat(command.shell(line + namespace).output()).contains("into the namespace " + namespace, "verified");
+        assertThat(command.shell(line + "Dev_1").output()).contains("--namespace is missing");
+    }
+
+    @Test
     void aPasswordStaysSecret() {
         MigrateCommand anonymous = new MigrateCommand(cluster, "nacos", nacos.address());
         assertThat(anonymous.run(7, "--source-credential wrong")).doesNotContain("mistyped");
@@ -223,6 +233,20 @@ class NacosMigrationIT {
         Process following = command.start(output, source().arguments(options(" --follow")));
         try {
             await(following, output, "6 created");
+            // The entry changes between a list and its read, and then back.
+            nacos.beforeRequest(request -> {
+                if (request.contains("config?dataId=0")) {
+                    nacos.put("g/0", "brief");
+                } else if (request.contains("beta?dataId=0")) {
+                    nacos.put("g/0", "listed");
+                    nacos.beforeRequest(_ -> {});
+                }
+            });
+            nacos.put("g/0", "listed");
+            Await.until(
+                    Await.TIMEOUT,
+                    "the last content",
+                    () -> !following.isAlive() || store(0, "config get g/0").startsWith("listed"));
             nacos.failWith(404);
             await(following, output, "retrying");
             nacos.expireTokens();
