@@ -132,6 +132,10 @@ final class Connection implements SubscribedClients.Client {
         return client;
     }
 
+    String clientVersion() {
+        return version;
+    }
+
     Registrations registrations() {
         return registrations;
     }

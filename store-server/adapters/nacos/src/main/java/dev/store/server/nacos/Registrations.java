@@ -85,11 +85,11 @@ final class Registrations {
     }
 
     /** A batch may have one address twice. */
-    private static Map<InstanceKey, Instance> numbered(ServiceId service, List<Fields> forms) {
+    private Map<InstanceKey, Instance> numbered(ServiceId service, List<Fields> forms) {
         Map<InstanceKey, Instance> wanted = new HashMap<>();
         Multiset<InstanceKey> seen = HashMultiset.create();
         for (Fields form : forms) {
-            Instance instance = Registry.ofConnection(new InstanceForm(service, form));
+            Instance instance = Registry.ofConnection(new InstanceForm(service, form), connection.clientVersion());
             int earlier = seen.add(InstanceKey.of(instance), 1);
             Instance named = earlier == 0
                     ? instance

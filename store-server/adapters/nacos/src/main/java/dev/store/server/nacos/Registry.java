@@ -43,6 +43,9 @@ final class Registry {
      */
     private static final Duration CONNECTION_TTL = Duration.ofSeconds(30);
 
+    /** After a reconnection, the Python client registers only on a timer of 30 s, and can skip one tick. */
+    private static final Duration PYTHON_CONNECTION_TTL = Duration.ofSeconds(75);
+
     /** The registration of the instances that belong to no connection. */
     private static final String UNCONNECTED = "nacos";
 
@@ -65,8 +68,9 @@ final class Registry {
     }
 
     /** The instance that a connection keeps alive. */
-    static Instance ofConnection(InstanceForm form) {
-        return ephemeral(form, CONNECTION_TTL.toMillis(), CONNECTION_LINGER.toMillis());
+    static Instance ofConnection(InstanceForm form, String clientVersion) {
+        Duration ttl = clientVersion.startsWith("Nacos-Python-Client") ? PYTHON_CONNECTION_TTL : CONNECTION_TTL;
+        return ephemeral(form, ttl.toMillis(), CONNECTION_LINGER.toMillis());
     }
 
     /** An instance that declares itself unhealthy keeps Store's default, under which only missing heartbeats remove it. */

@@ -101,6 +101,16 @@ class NacosNamingTest extends NacosNode {
     }
 
     @Test
+    void instanceOfThePythonClientOutlastsTwoTicksOfItsTimer() {
+        try (RpcClient client = new RpcClient(node())) {
+            client.open("10.0.0.1", "{'clientVersion':'Nacos-Python-Client:v3.2.0'}");
+            client.register("python", FIRST);
+
+            assertThat(only(resolve(node(), "python")).getInstance().getTtlMs()).isGreaterThan(60_000);
+        }
+    }
+
+    @Test
     void lostInstanceIsRegisteredAgainWhileItsClientIsConnected() {
         try (RpcClient client = RpcClient.connect(node())) {
             client.register("lost", FIRST);

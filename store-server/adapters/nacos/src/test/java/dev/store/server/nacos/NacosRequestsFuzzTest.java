@@ -71,7 +71,7 @@ class NacosRequestsFuzzTest {
     private static void translate(Fields request) {
         InstanceForm form = new InstanceForm(ServiceId.of(SETTINGS, request), request);
         InstanceState stored = InstanceState.newBuilder()
-                .setInstance(Registry.ofConnection(form))
+                .setInstance(Registry.ofConnection(form, ""))
                 .build();
         Fields shown = new Fields(Hosts.of(stored, form.service().groupedName()));
         InstanceForm again = new InstanceForm(form.service(), shown);
