@@ -111,6 +111,19 @@ public final class NamespaceNetwork implements Network {
                 host, CLIENT_PORT, RAFT_PORT, ZOOKEEPER_PORT, List.of("ip", "netns", "exec", space(node)));
     }
 
+    /**
+     * A network namespace for a client program. The program can reach only the nodes, other such programs and the test harness.
+     *
+     * @param launch the command prefix that starts a process in the namespace
+     */
+    public record ClientHost(String address, List<String> launch) {}
+
+    /** Creates a namespace for a client program, which lasts until the network is closed. */
+    public synchronized ClientHost placeClient() {
+        NodeAddress placed = place("c" + addresses);
+        return new ClientHost(placed.host(), placed.launch());
+    }
+
     private String newHost() {
         addresses++;
         if (addresses >= Integer.parseInt(HARNESS_HOST_PART)) {
