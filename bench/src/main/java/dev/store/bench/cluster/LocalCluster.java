@@ -5,6 +5,7 @@ import dev.store.api.v1.StatusRequest;
 import dev.store.api.v1.StatusResponse;
 import dev.store.bench.load.ClientCredentials;
 import dev.store.harness.Distribution;
+import dev.store.harness.Ports;
 import dev.store.harness.Shell;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -39,6 +40,8 @@ public final class LocalCluster extends Cluster {
         }
     }
 
+    private static final int NACOS_GRPC_OFFSET = 1_000;
+
     private final Path program;
     private final int voters;
     private final boolean secure;
@@ -52,6 +55,9 @@ public final class LocalCluster extends Cluster {
 
     /** The setting {@code cluster.region}; empty for none. */
     private String region = "";
+
+    /** The port of the first node's {@code nacos.listen}, which those of the other nodes follow; 0 for none. */
+    private int nacosPort;
 
     private LocalCluster(
             Path program, int voters, int learners, boolean secure, String jvmOptions, Listeners listeners) {
@@ -83,6 +89,21 @@ public final class LocalCluster extends Cluster {
      */
     public static LocalCluster start(Path layout, int voters, int learners, boolean secure) {
         return started(new LocalCluster(layout.resolve("bin/store"), voters, learners, secure, "", Listeners.DEFAULT));
+    }
+
+    /** Like {@link #start(Path, int, int, boolean)}, with {@code nacos.listen}. */
+    public static LocalCluster startWithNacos(Path layout, int voters, int learners, boolean secure) {
+        LocalCluster cluster =
+                new LocalCluster(layout.resolve("bin/store"), voters, learners, secure, "", Listeners.DEFAULT);
+        cluster.nacosPort = Ports.freeBlock(NACOS_GRPC_OFFSET + cluster.size());
+        return started(cluster);
+    }
+
+    /** Returns the gRPC port of Nacos' protocol on each node, or nothing if the cluster does not serve it. */
+    public List<InetSocketAddress> nacosGrpcAddresses() {
+        return IntStream.range(0, nacosPort == 0 ? 0 : size())
+                .mapToObj(node -> new InetSocketAddress("127.0.0.1", nacosPort + NACOS_GRPC_OFFSET + node))
+                .toList();
     }
 
     /** Starts a cluster with default settings and {@code cluster.region}. */
@@ -271,6 +292,9 @@ public final class LocalCluster extends Cluster {
             yaml += "dns:\n  listen: \"127.0.0.1:" + port(node, 3) + "\"\n";
         } else if (listeners != Listeners.DEFAULT) {
             yaml += "zookeeper:\n  listen: \"" + zookeeperEndpoint(node) + "\"\n";
+        }
+        if (nacosPort != 0) {
+            yaml += "nacos:\n  listen: \"127.0.0.1:" + (nacosPort + node) + "\"\n";
         }
         Path config = Files.writeString(settingsFile(node), yaml + backupYaml);
         return new NodeCommand(List.of(program.toString(), "server", "--config", config.toString()), environment());

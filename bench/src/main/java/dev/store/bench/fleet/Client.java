@@ -10,9 +10,12 @@ import io.grpc.MethodDescriptor;
 import io.netty.handler.ssl.SslContext;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
@@ -44,6 +47,7 @@ final class Client implements Call.Factory {
     private final double jitter = ThreadLocalRandom.current().nextDouble(0.5, 1);
     private final List<Connection> grpcConnections = new ArrayList<>();
     private final List<Connection> httpConnections = new ArrayList<>();
+    private final Map<Connection, Integer> nacosConnections = new HashMap<>();
     private Member current;
     private long revision;
     private @Nullable StoreException lastError;
@@ -182,10 +186,33 @@ final class Client implements Call.Factory {
         }
         generator.extraConnections += open.isEmpty() ? 0 : 1;
         open.add(connection);
-        connection.connect(address, member.number, tls, effort, () -> {
+        connection.connect(address, generator.members.get(member.number), tls, effort, () -> {
             open.remove(connection);
             generator.extraConnections -= open.isEmpty() ? 0 : 1;
         });
+    }
+
+    /** Opens a connection to the Nacos port of a member, modulo their number. The caller selects members, and handles failures. */
+    GrpcConnection connectToNacos(int member) {
+        GrpcConnection connection = new GrpcConnection(generator, null);
+        int number = member % members.size();
+        nacosConnections.put(connection, number);
+        connection.connect(
+                address,
+                generator.nacosMembers.get(number),
+                generator.grpcTls,
+                effort,
+                () -> nacosConnections.remove(connection));
+        return connection;
+    }
+
+    int memberCount() {
+        return members.size();
+    }
+
+    @Nullable
+    String token() {
+        return token;
     }
 
     @Override
@@ -390,7 +417,10 @@ final class Client implements Call.Factory {
 
     boolean isConnectedTo(int member) {
         GrpcConnection connection = members.get(member).grpc;
-        return connection != null && connection.isEstablished();
+        return (connection != null && connection.isEstablished())
+                || nacosConnections.entrySet().stream()
+                        .anyMatch(each ->
+                                each.getValue() == member && each.getKey().isEstablished());
     }
 
     boolean isClosed() {
@@ -399,7 +429,8 @@ final class Client implements Call.Factory {
 
     void close() {
         closed = true;
-        Stream.concat(grpcConnections.stream(), httpConnections.stream())
+        Stream.of(grpcConnections, httpConnections, nacosConnections.keySet())
+                .flatMap(Collection::stream)
                 .toList()
                 .forEach(connection -> connection.close("the application has stopped"));
     }

@@ -48,7 +48,8 @@ abstract class Connection {
     /** Fails the calls in flight. */
     abstract void onClosed(StoreException cause);
 
-    final void connect(String source, int member, @Nullable SslContext tls, Effort effort, Runnable onClose) {
+    final void connect(
+            String source, InetSocketAddress member, @Nullable SslContext tls, Effort effort, Runnable onClose) {
         release = onClose;
         if (generator.areAllDown()) {
             generator.loop.execute(() -> close("all members are down"));
@@ -60,7 +61,7 @@ abstract class Connection {
                 .disableResolver()
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS)
                 .handler(new ChannelInboundHandlerAdapter())
-                .connect(generator.members.get(member), new InetSocketAddress(source, 0));
+                .connect(member, new InetSocketAddress(source, 0));
         Channel opened = connecting.channel();
         channel = opened;
         // The listener may run at once, but the caller must first be able to start its call.

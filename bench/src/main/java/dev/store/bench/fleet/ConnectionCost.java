@@ -27,7 +27,8 @@ final class ConnectionCost {
             generator.run(() -> {
                 while (wave.size() < AT_ONCE) {
                     GrpcConnection connection = new GrpcConnection(generator, null);
-                    connection.connect("127.0.0.1", 0, generator.grpcTls, new Effort(), () -> {});
+                    connection.connect(
+                            "127.0.0.1", generator.members.getFirst(), generator.grpcTls, new Effort(), () -> {});
                     wave.add(connection);
                 }
                 await(generator, wave, served);

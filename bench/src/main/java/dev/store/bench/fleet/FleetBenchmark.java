@@ -53,9 +53,12 @@ public final class FleetBenchmark {
 
     /** Loads and compiles the generator's code, which the system that runs first would otherwise wait for. */
     private void warmUpGenerator() {
-        try (Cluster cluster = LocalCluster.start(layout, 1, 0, false)) {
+        try (Cluster cluster = options.systems.contains(FleetSystem.STORE_NACOS)
+                ? LocalCluster.startWithNacos(layout, 1, 0, false)
+                : LocalCluster.start(layout, 1, 0, false)) {
             for (FleetSystem system : options.systems) {
                 try (FleetRun run = new FleetRun(cluster, system, options, null, line -> {})) {
+                    run.publish();
                     run.start(Math.min(WARM_UP_APPLICATIONS, options.sizes.get(0)));
                 }
             }
@@ -80,6 +83,7 @@ public final class FleetBenchmark {
         return switch (system) {
             case ETCD -> startEtcd();
             case BARE -> BareCluster.start();
+            case STORE_NACOS -> LocalCluster.startWithNacos(layout, options.voters, options.learners, options.secure);
             case STORE, STORE_ETCD, STORE_CONSUL, STORE_EUREKA ->
                 LocalCluster.start(layout, options.voters, options.learners, options.secure);
         };

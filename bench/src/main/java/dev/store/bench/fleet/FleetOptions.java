@@ -39,7 +39,7 @@ public final class FleetOptions {
             defaultValue = "store,etcd",
             paramLabel = "NAME",
             description =
-                    "store, etcd, bare (the floor of grpc-java), or Store through an adapter: store-etcd, store-consul, store-eureka.")
+                    "store, etcd, bare (the floor of grpc-java), or Store through an adapter: store-etcd, store-consul, store-eureka, store-nacos.")
     List<FleetSystem> systems = List.of();
 
     @Option(
@@ -157,7 +157,7 @@ public final class FleetOptions {
 
     /** The connections that a run needs at least. */
     int connections(FleetSystem system, int size) {
-        return (system.usesHttp() && !heartbeatsOnly ? 2 : 1) * (size + surplus);
+        return (system.hasTwoConnections() && !heartbeatsOnly ? 2 : 1) * (size + surplus);
     }
 
     private static void requireRange(String option, int value, int min, int max) {

@@ -61,7 +61,10 @@ final class FleetRun implements AutoCloseable {
         this.system = system;
         this.options = options;
         this.progress = progress;
-        generator = new Generator(cluster.endpoints(), cluster.administrator().caBundle());
+        generator = new Generator(
+                cluster.endpoints(),
+                cluster instanceof LocalCluster store ? store.nacosGrpcAddresses() : List.of(),
+                cluster.administrator().caBundle());
         fleet = new Fleet(generator, system, options, token);
         operator = system.operator();
         administrator = operatorClient(0);
@@ -74,7 +77,7 @@ final class FleetRun implements AutoCloseable {
         // A closed socket keeps its file until the next turn of the loop, so some files must stay free.
         long spareFiles = Generator.MAX_CONNECTIONS - options.connections(system, size);
         generator.run(() -> generator.maxExtraConnections = spareFiles * 3 / 4);
-        publish(deadline());
+        publish();
         Await.sleep(Duration.ofSeconds(options.warmUp));
         if (options.phases.contains(Phase.CONNECTIONS)) {
             for (Row row : List.of(Row.COLD_CONNECTION, Row.WARM_CONNECTION)) {
@@ -168,6 +171,11 @@ final class FleetRun implements AutoCloseable {
                         ? Row.TIMED_OUT
                         : MedianRange.of(millis).median());
         put(Row.CONFIGURATION_CPU, MedianRange.of(cpuMillis).median());
+    }
+
+    /** Publishes the entry, which must exist before applications start. */
+    void publish() {
+        publish(deadline());
     }
 
     /** Publishes a new version of the entry, and waits until every application has it. */

@@ -51,6 +51,9 @@ final class Generator implements AutoCloseable {
 
     final EventLoop loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory()).next();
     final List<InetSocketAddress> members;
+    /** The gRPC ports of Nacos' protocol, in the order of the members; empty if they serve none. */
+    final List<InetSocketAddress> nacosMembers;
+
     final @Nullable SslContext grpcTls;
     final @Nullable SslContext httpTls;
 
@@ -74,6 +77,11 @@ final class Generator implements AutoCloseable {
     private record Failures(int count, StoreException first) {}
 
     Generator(List<String> endpoints, @Nullable File caBundle) {
+        this(endpoints, List.of(), caBundle);
+    }
+
+    Generator(List<String> endpoints, List<InetSocketAddress> nacosMembers, @Nullable File caBundle) {
+        this.nacosMembers = nacosMembers;
         members = endpoints.stream()
                 .map(endpoint -> endpoint.split(":", 2))
                 .map(parts -> new InetSocketAddress(parts[0], Integer.parseInt(parts[1])))

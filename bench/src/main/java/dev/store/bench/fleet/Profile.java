@@ -3,6 +3,8 @@ package dev.store.bench.fleet;
 import dev.store.api.v1.ConfigKey;
 import dev.store.api.v1.Instance;
 import dev.store.api.v1.Port;
+import java.net.InetAddress;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +59,16 @@ record Profile(int number, int generation, String service, List<String> watched,
     }
 
     String id() {
+        return id(number, generation);
+    }
+
+    static String id(int number, int generation) {
         return "app-" + number + "-" + generation;
+    }
+
+    /** The number of the application that has this {@link #address}. */
+    static int numberAt(String address) {
+        return (ByteBuffer.wrap(InetAddress.ofLiteral(address).getAddress()).getInt() & 0xffffff) - (1 << 16);
     }
 
     /** The application's own loopback address. Consul's agent routes tell hosts apart by it. */

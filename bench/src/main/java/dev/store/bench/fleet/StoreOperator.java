@@ -26,9 +26,13 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Operates a cluster through Store's own API. An expiry is an event that makes a heartbeat or a TTL check critical. */
-final class StoreOperator implements Operator {
+sealed class StoreOperator implements Operator permits NacosOperator {
     @Override
     public void publish(Client client, ByteString content, Consumer<Long> done) {
+        publishEntry(client, content, done);
+    }
+
+    private static void publishEntry(Client client, ByteString content, Consumer<Long> done) {
         ConfigPublishRequest request = ConfigPublishRequest.newBuilder()
                 .setOperation(OperationId.newBuilder()
                         .setClientId(ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE))
@@ -63,7 +67,7 @@ final class StoreOperator implements Operator {
     @Override
     public void expiries(Client client, Consumer<List<Expiry>> done) {
         // The event of this change marks the end of the history.
-        publish(
+        publishEntry(
                 client,
                 ByteString.copyFromUtf8("end " + System.nanoTime()),
                 end -> client.retry(again -> {
@@ -75,10 +79,12 @@ final class StoreOperator implements Operator {
                                         WatchEventsResponse.parseFrom(response).getEventsList()) {
                                     if (event.getRevision() >= end) {
                                         done.accept(List.copyOf(found));
-                                    } else if (event.getInstance().getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL) {
+                                    } else if (isExpiry(event)) {
                                         found.add(new Expiry(
                                                 event.getRevision(),
-                                                event.getInstance().getId()));
+                                                applicationId(
+                                                        event.getInstance().getNode(),
+                                                        event.getInstance().getId())));
                                     }
                                 }
                             },
@@ -86,25 +92,46 @@ final class StoreOperator implements Operator {
                     history.send(WatchEventsRequest.newBuilder()
                             .setStartRevision(1)
                             .setFilter(EventFilter.newBuilder()
-                                    .addKinds(EventKind.EVENT_KIND_HEALTH)
+                                    .addAllKinds(expiryKinds())
                                     .addKinds(EventKind.EVENT_KIND_CONFIG))
                             .build());
                 }));
     }
 
+    List<EventKind> expiryKinds() {
+        return List.of(EventKind.EVENT_KIND_HEALTH);
+    }
+
+    boolean isExpiry(ChangeEvent event) {
+        return event.getInstance().getStatus() == HealthStatus.HEALTH_STATUS_CRITICAL;
+    }
+
+    /** The {@link Profile#id} of an instance. */
+    String applicationId(String node, String id) {
+        return id;
+    }
+
     /** An expiry has no event if a heartbeat revives the instance before the leader has recorded it. */
     @Override
     public void healthChanges(Client client, String service, Consumer<Map<String, Long>> done) {
+        instances(
+                client,
+                service,
+                all -> done.accept(all.stream()
+                        .filter(state -> state.getSinceMs() > state.getRegisteredAtMs())
+                        .collect(Collectors.toMap(
+                                state -> applicationId(
+                                        state.getInstance().getNode(),
+                                        state.getInstance().getId()),
+                                InstanceState::getSinceMs))));
+    }
+
+    static void instances(Client client, String service, Consumer<List<InstanceState>> done) {
         ResolveRequest request = ResolveRequest.newBuilder()
                 .setService(service)
                 .setRead(ReadOptions.getDefaultInstance())
                 .setEvery(true)
                 .build();
-        client.call(
-                DiscoveryGrpc.getResolveMethod(),
-                request,
-                response -> done.accept(response.getInstancesList().stream()
-                        .filter(state -> state.getSinceMs() > state.getRegisteredAtMs())
-                        .collect(Collectors.toMap(state -> state.getInstance().getId(), InstanceState::getSinceMs))));
+        client.call(DiscoveryGrpc.getResolveMethod(), request, response -> done.accept(response.getInstancesList()));
     }
 }

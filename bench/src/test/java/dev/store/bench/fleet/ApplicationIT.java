@@ -7,7 +7,6 @@ import dev.store.api.configuration.Draft;
 import dev.store.api.configuration.Identity;
 import dev.store.api.discovery.BalancerOptions;
 import dev.store.api.discovery.Registration;
-import dev.store.bench.Checkout;
 import dev.store.bench.cluster.LocalCluster;
 import dev.store.harness.Await;
 import dev.store.harness.Distribution;
@@ -38,7 +37,7 @@ class ApplicationIT {
     @BeforeAll
     static void startNode() {
         Distribution.find().prepareArchive();
-        cluster = LocalCluster.start(Checkout.find(), 1, "");
+        cluster = LocalCluster.startWithNacos(Distribution.find().layout(), 1, 0, false);
     }
 
     @AfterAll
@@ -126,7 +125,9 @@ class ApplicationIT {
     void everyProtocolRenewsItsInstanceAndHasItsExpiryInTheHistory() {
         List<FleetSystem> systems = List.copyOf(EnumSet.complementOf(EnumSet.of(FleetSystem.ETCD)));
         Function<FleetSystem, Profile> profile = system -> Profile.of(200 + systems.indexOf(system), 100, TTL);
-        try (Generator generator = new Generator(cluster.endpoints(), null)) {
+        try (Generator generator = new Generator(cluster.endpoints(), cluster.nacosGrpcAddresses(), null);
+                StoreClient store = connect(cluster.endpoints().get(0))) {
+            store.config().publish(Draft.of("fleet/shared", "0x")).join();
             List<Fleet> fleets = systems.stream()
                     .map(system -> start(generator, system, profile.apply(system)))
                     .toList();
@@ -172,6 +173,19 @@ class ApplicationIT {
 
     private static Deadline deadline() {
         return Deadline.after(2, TimeUnit.MINUTES);
+    }
+
+    @Test
+    void aNacosFleetGetsEachVersionAndEachWaveOfADeployment() {
+        FleetOptions options = options("--warmup=0", "--seconds=1", "--phases=START,CONFIGURATION,DEPLOYMENT");
+        try (LocalCluster own = LocalCluster.startWithNacos(Distribution.find().layout(), 1, 0, false);
+                FleetRun run = new FleetRun(own, FleetSystem.STORE_NACOS, options, null, _ -> {})) {
+            assertThat(run.run(20))
+                    .doesNotContainValue(Row.TIMED_OUT)
+                    .containsEntry(Row.ADMITTED, 20.0)
+                    .containsEntry(Row.EXPIRED, 0.0)
+                    .containsKeys(Row.CONFIGURATION_TIME, Row.DEPLOYMENT_TIME);
+        }
     }
 
     @Test
