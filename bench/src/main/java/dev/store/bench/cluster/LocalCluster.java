@@ -95,7 +95,9 @@ public final class LocalCluster extends Cluster {
     public static LocalCluster startWithNacos(Path layout, int voters, int learners, boolean secure) {
         LocalCluster cluster =
                 new LocalCluster(layout.resolve("bin/store"), voters, learners, secure, "", Listeners.DEFAULT);
-        cluster.nacosPort = Ports.freeBlock(NACOS_GRPC_OFFSET + cluster.size());
+        // The last node's default DNS port is among the next free ports.
+        int gap = 10;
+        cluster.nacosPort = Ports.freeBlock(gap + NACOS_GRPC_OFFSET + cluster.size()) + gap;
         return started(cluster);
     }
 
