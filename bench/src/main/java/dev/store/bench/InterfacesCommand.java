@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
 final class InterfacesCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "API",
-            description = "commands, consul, dns, etcd, etcd-json, eureka, grpc, json, spring or zookeeper.")
+            description =
+                    "commands, consul, dns, etcd, etcd-json, eureka, grpc, json, nacos, nacos-grpc, spring or zookeeper.")
     private List<String> apis = List.copyOf(InterfacesBenchmark.apis());
 
     @Option(names = "--only", paramLabel = "REGEX", description = "Run only the requests whose name contains a match.")

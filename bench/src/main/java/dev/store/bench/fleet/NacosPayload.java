@@ -1,13 +1,12 @@
 package dev.store.bench.fleet;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnknownFieldSet;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** A message of Nacos' gRPC protocol: the name of its type, and its JSON. */
-record NacosPayload(String type, ByteString json) {
+public record NacosPayload(String type, ByteString json) {
     private static final int METADATA = 2;
     private static final int BODY = 3;
     private static final int METADATA_TYPE = 3;
@@ -18,17 +17,17 @@ record NacosPayload(String type, ByteString json) {
     /** The fields that the generator reads are within this distance of one end, before or after the list of instances. */
     private static final int END_BYTES = 1_024;
 
-    static NacosPayload of(String type, String json) {
+    public static NacosPayload of(String type, String json) {
         return new NacosPayload(type, ByteString.copyFromUtf8(json));
     }
 
-    static NacosPayload parse(ByteString message) throws IOException {
+    public static NacosPayload parse(ByteString message) throws IOException {
         return new NacosPayload(
                 Fields.last(Fields.last(message, METADATA), METADATA_TYPE).toStringUtf8(),
                 Fields.last(Fields.last(message, BODY), BODY_VALUE));
     }
 
-    MessageLite encode(String clientIp, @Nullable String token) {
+    public UnknownFieldSet encode(String clientIp, @Nullable String token) {
         UnknownFieldSet.Builder metadata = UnknownFieldSet.newBuilder()
                 .addField(METADATA_TYPE, field(type))
                 .addField(METADATA_CLIENT_IP, field(clientIp));
@@ -58,7 +57,7 @@ record NacosPayload(String type, ByteString json) {
     }
 
     /** The JSON, without the middle of a long one. */
-    String ends() {
+    public String ends() {
         return (json.size() <= 2 * END_BYTES
                         ? json
                         : json.substring(0, END_BYTES).concat(json.substring(json.size() - END_BYTES)))

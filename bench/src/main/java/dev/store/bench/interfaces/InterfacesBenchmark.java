@@ -25,17 +25,19 @@ public final class InterfacesBenchmark {
     /** @param scripts the name of a resource */
     private record Subject(String scripts, Function<Testbed, Api> start) {}
 
-    private static final Map<String, Subject> APIS = new TreeMap<>(Map.of(
-            "commands", new Subject("commands", StoreApi::commands),
-            "consul", new Subject("consul", ConsulApi::http),
-            "dns", new Subject("dns", ConsulApi::dns),
-            "etcd", new Subject("etcd", EtcdApi::grpc),
-            "etcd-json", new Subject("etcd", EtcdApi::json),
-            "eureka", new Subject("eureka", EurekaApi::new),
-            "grpc", new Subject("store", StoreApi::grpc),
-            "json", new Subject("store", StoreApi::json),
-            "spring", new Subject("spring", SpringApi::new),
-            "zookeeper", new Subject("zookeeper", ZookeeperApi::new)));
+    private static final Map<String, Subject> APIS = new TreeMap<>(Map.ofEntries(
+            Map.entry("commands", new Subject("commands", StoreApi::commands)),
+            Map.entry("consul", new Subject("consul", ConsulApi::http)),
+            Map.entry("dns", new Subject("dns", ConsulApi::dns)),
+            Map.entry("etcd", new Subject("etcd", EtcdApi::grpc)),
+            Map.entry("etcd-json", new Subject("etcd", EtcdApi::json)),
+            Map.entry("eureka", new Subject("eureka", EurekaApi::new)),
+            Map.entry("grpc", new Subject("store", StoreApi::grpc)),
+            Map.entry("json", new Subject("store", StoreApi::json)),
+            Map.entry("nacos", new Subject("nacos", NacosApi::http)),
+            Map.entry("nacos-grpc", new Subject("nacos-grpc", NacosApi::grpc)),
+            Map.entry("spring", new Subject("spring", SpringApi::new)),
+            Map.entry("zookeeper", new Subject("zookeeper", ZookeeperApi::new))));
 
     private final Path home;
     private final Pattern only;

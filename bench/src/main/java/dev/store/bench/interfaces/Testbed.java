@@ -2,6 +2,7 @@ package dev.store.bench.interfaces;
 
 import dev.store.bench.cluster.Cluster;
 import dev.store.bench.cluster.LocalCluster;
+import dev.store.harness.Distribution;
 import dev.store.harness.PeerProcess;
 import dev.store.harness.Ports;
 import java.nio.file.Path;
@@ -34,6 +35,11 @@ final class Testbed implements AutoCloseable {
     /** Starts Store with its defaults. */
     LocalCluster startStore() {
         return add(LocalCluster.start(home, NODES, ""));
+    }
+
+    /** Starts Store with its defaults and the ports of Nacos. */
+    LocalCluster startStoreWithNacos() {
+        return add(LocalCluster.startWithNacos(new Distribution(home).layout(), NODES, 0, false));
     }
 
     /** A server of {@code tests/compat/peers}. It is ready when it serves the path. */
