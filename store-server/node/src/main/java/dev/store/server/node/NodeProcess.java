@@ -202,7 +202,7 @@ public final class NodeProcess implements FatalHandler {
             throw new StartFailure(
                     ExitCode.ADDRESS_UNAVAILABLE,
                     e.getMessage()
-                            + "; give each of client.listen, raft.listen, http.listen, dns.listen and zookeeper.listen a free port",
+                            + "; give each of client.listen, raft.listen, http.listen, dns.listen, nacos.listen and zookeeper.listen a free port",
                     e);
         }
     }

@@ -63,11 +63,6 @@ final class Backend {
         return new StoreException(ErrorCode.NOT_READY, "the member is stopping");
     }
 
-    static StoreException notCurrent() {
-        return new StoreException(
-                ErrorCode.NO_LEADER, "the member cannot confirm with a majority that its data is current; try again");
-    }
-
     /** Fails if the member's state would give wrong results or wrong denials. */
     void requireServing() {
         if (context.records().reached() < 0
@@ -85,23 +80,22 @@ final class Backend {
         return start(() -> context.records().fresh(ReadOptions.getDefaultInstance()));
     }
 
-    /** Like {@link #fresh}, but completes with false if no majority responds soon and the member's last known state may be used. */
-    CompletableFuture<Boolean> isCurrent() {
-        return fresh().handle((_, failure) -> failure == null)
-                .completeOnTimeout(false, MAJORITY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .thenApply(current -> {
-                    if (current) {
-                        wasReady = true;
-                    } else if (!wasReady) {
-                        throw notCurrent();
-                    }
-                    return current;
-                });
+    /** Completes once the member has caught up since its start. From then on its views only lag as those of any follower. */
+    CompletableFuture<?> caughtUp() {
+        return wasReady ? CompletableFuture.completedFuture(null) : fresh().thenRun(() -> wasReady = true);
     }
 
+    /** Like {@link #fresh}, but settles for the member's last known state if no majority responds soon. */
+    CompletableFuture<?> freshIfPossible() {
+        return caughtUp()
+                .thenCompose(_ -> fresh().exceptionally(_ -> 0L)
+                        .completeOnTimeout(0L, MAJORITY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
+    /** Catches up while that is possible, so that a member which has had no client yet can serve during an outage. */
     void observeReadiness() {
         if (!wasReady && context.replica().info().ready()) {
-            wasReady = true;
+            var _ = caughtUp();
         }
     }
 

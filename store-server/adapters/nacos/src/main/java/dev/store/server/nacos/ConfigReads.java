@@ -20,6 +20,7 @@ import dev.store.server.kernel.read.Reads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Reads configuration from this member's view. The MD5 and the JSON of a plain version are computed once. Thread-safe. */
@@ -89,22 +90,27 @@ final class ConfigReads {
         return sender.require(id.toRead()).thenCompose(permit -> {
             ConfigInstance instance = (tag.isEmpty() ? client : client.withTag(tag)).describe(permit.caller());
             CanaryCandidate reader = CanaryCandidate.of(instance, "");
-            CompletableFuture<Boolean> confirmed =
-                    announced && state(id).exists() ? CompletableFuture.completedFuture(false) : backend.isCurrent();
-            return confirmed.thenCompose(current -> {
-                EntryState state = state(id);
-                EntryVersion version = state.versionFor(reader);
-                boolean beta =
-                        version != null && version.number() == state.record().getGrayVersion();
-                if (version != null && !version.deleted() && (beta || tag.isEmpty())) {
-                    return load(sender, id.name(), version.entry(), version.cached())
-                            .thenApply(loaded -> Optional.of(new Found(loaded, beta)));
-                } else if (!current) {
-                    throw Backend.notCurrent();
-                }
-                return CompletableFuture.completedFuture(Optional.empty());
-            });
+            Supplier<CompletableFuture<Optional<Found>>> read = () -> find(sender, id, reader, !tag.isEmpty());
+            if (state(id).versionFor(reader) == null) {
+                return backend.fresh().thenCompose(_ -> read.get());
+            }
+            return (announced ? backend.caughtUp() : backend.freshIfPossible())
+                    .thenCompose(_ -> read.get())
+                    .thenCompose(found -> found.isPresent()
+                            ? CompletableFuture.completedFuture(found)
+                            : backend.fresh().thenCompose(_ -> read.get()));
         });
+    }
+
+    private CompletableFuture<Optional<Found>> find(
+            Sender sender, EntryId id, CanaryCandidate reader, boolean onlyCanary) {
+        EntryState state = state(id);
+        EntryVersion version = state.versionFor(reader);
+        boolean beta = version != null && version.number() == state.record().getGrayVersion();
+        return version == null || version.deleted() || (onlyCanary && !beta)
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : load(sender, id.name(), version.entry(), version.cached())
+                        .thenApply(loaded -> Optional.of(new Found(loaded, beta)));
     }
 
     /** Whether the settings keep a version from Nacos' clients. */

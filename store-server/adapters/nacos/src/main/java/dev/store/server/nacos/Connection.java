@@ -49,7 +49,7 @@ final class Connection implements SubscribedClients.Client {
     private static final long TROUBLE_NANOS = Duration.ofSeconds(30).toNanos();
 
     private static final long PERMIT_CHECK_NANOS = Duration.ofMinutes(1).toNanos();
-    /** Go sends requests 100 ms after its setup, which may still wait in the admission queue. */
+    /** Go sends requests 100 ms after its setup, without waiting for an acknowledgement. */
     private static final long SETUP_WAIT_MILLIS = 2_000;
 
     private static final int CONNECTION_BYTES = 2_000;

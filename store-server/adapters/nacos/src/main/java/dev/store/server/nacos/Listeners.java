@@ -9,12 +9,11 @@ import dev.store.server.configuration.content.secret.Secrets;
 import dev.store.server.configuration.delivery.EntryListener;
 import dev.store.server.configuration.model.EntryVersion;
 import dev.store.server.configuration.model.names.ConfigRequests;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -41,6 +40,15 @@ final class Listeners {
     private final Map<EntryId, Listener> listeners = new HashMap<>(2);
     private boolean closed;
 
+    private enum Outcome {
+        SAME,
+        CHANGED,
+        /** The client has content that this member has not seen it with. That may be newer, and must not be replaced by an older one. */
+        UNSURE
+    }
+
+    private record Comparison(EntryId id, Outcome outcome) {}
+
     /**
      * @param streamId names the client's process in the rollout status
      * @param onChange runs on the event loop when an entry has changed for the client
@@ -61,28 +69,26 @@ final class Listeners {
     CompletableFuture<List<EntryId>> listen(Sender sender, ClientInstance client, Map<EntryId, String> md5s) {
         Map<EntryId, CompletableFuture<Permit>> permits = new LinkedHashMap<>();
         md5s.keySet().forEach(id -> permits.put(id, sender.require(id.toRead())));
-        // A client can have newer content than a member that lags, and must not be sent back to the older one.
-        boolean expected = md5s.entrySet().stream().allMatch(sent -> {
-            Listener known = listeners.get(sent.getKey());
-            return known != null && known.expects(sent.getValue());
-        });
         return Backend.all(List.copyOf(permits.values()))
                 .handle((_, _) -> granted(permits))
-                .thenCompose(granted -> (expected
-                                ? CompletableFuture.completedFuture(true)
-                                : shared.backend().isCurrent())
-                        .thenComposeAsync(
-                                current -> {
-                                    if (!current) {
-                                        throw Backend.notCurrent();
-                                    }
-                                    List<CompletableFuture<Optional<EntryId>>> changed = new ArrayList<>();
-                                    granted.forEach((id, permit) -> changed.add(
-                                            add(id, permit, client).compare(sender, md5s.getOrDefault(id, ""))));
-                                    return Backend.all(changed);
-                                },
-                                loop))
-                .thenApply(changed -> changed.stream().flatMap(Optional::stream).toList());
+                .thenCompose(granted -> {
+                    Function<Boolean, CompletableFuture<List<Comparison>>> compareAll =
+                            current -> Backend.all(granted.entrySet().stream()
+                                    .map(each -> add(each.getKey(), each.getValue(), client)
+                                            .compare(sender, md5s.getOrDefault(each.getKey(), ""), current))
+                                    .toList());
+                    return shared.backend()
+                            .caughtUp()
+                            .thenComposeAsync(_ -> compareAll.apply(false), loop)
+                            .thenCompose(results -> results.stream()
+                                            .noneMatch(result -> result.outcome() == Outcome.UNSURE)
+                                    ? CompletableFuture.completedFuture(results)
+                                    : shared.backend().fresh().thenComposeAsync(_ -> compareAll.apply(true), loop));
+                })
+                .thenApply(results -> results.stream()
+                        .filter(result -> result.outcome() == Outcome.CHANGED)
+                        .map(Comparison::id)
+                        .toList());
     }
 
     /** Validates the MD5 that a client has sent.  */
@@ -138,8 +144,10 @@ final class Listeners {
         }
     }
 
-    boolean has(EntryId id) {
-        return listeners.containsKey(id);
+    /** Whether the last comparison has told the client to fetch an entry. */
+    boolean awaitsFetch(EntryId id) {
+        Listener listener = listeners.get(id);
+        return listener != null && !Objects.equals(listener.clientMd5, listener.targetMd5);
     }
 
     Stream<Permit> permits() {
@@ -189,10 +197,6 @@ final class Listeners {
             }
         }
 
-        boolean expects(String md5) {
-            return md5.equals(clientMd5) || md5.equals(targetMd5);
-        }
-
         /** A client would ask again and again for a version that it cannot get, so that counts as no change. */
         private boolean isOutOfReach(@Nullable EntryVersion target) {
             return target != null
@@ -204,18 +208,19 @@ final class Listeners {
                                     .allows(Secrets.permission(id.name())));
         }
 
-        CompletableFuture<Optional<EntryId>> compare(Sender sender, String md5) {
+        /** @param current whether the member has just confirmed its state with a majority */
+        CompletableFuture<Comparison> compare(Sender sender, String md5, boolean current) {
             EntryVersion target = entry.target();
             if (isOutOfReach(target)) {
-                return CompletableFuture.completedFuture(Optional.empty());
+                return CompletableFuture.completedFuture(new Comparison(id, Outcome.SAME));
             }
             long number = announce(target);
             if (target == null) {
-                return CompletableFuture.completedFuture(compared(number, "", md5));
+                return CompletableFuture.completedFuture(compared(number, "", md5, current));
             }
             // The Go client has no MD5 for empty content.
-            Function<ConfigReads.Loaded, Optional<EntryId>> then = loaded -> compared(
-                    number, md5.isEmpty() && loaded.entry().getContent().isEmpty() ? "" : loaded.md5(), md5);
+            Function<ConfigReads.Loaded, Comparison> then = loaded -> compared(
+                    number, md5.isEmpty() && loaded.entry().getContent().isEmpty() ? "" : loaded.md5(), md5, current);
             CompletableFuture<ConfigReads.Loaded> loaded =
                     shared.reads().load(sender, id.name(), target.entry(), target.cached());
             return loaded.state() == Future.State.SUCCESS
@@ -223,14 +228,15 @@ final class Listeners {
                     : loaded.thenApplyAsync(then, loop);
         }
 
-        private Optional<EntryId> compared(long number, String target, String client) {
+        private Comparison compared(long number, String target, String client, boolean current) {
+            if (target.equals(client)) {
+                entry.received(number);
+            } else if (!current && !client.equals(clientMd5) && !client.equals(targetMd5)) {
+                return new Comparison(id, Outcome.UNSURE);
+            }
             targetMd5 = target;
             clientMd5 = client;
-            if (!target.equals(client)) {
-                return Optional.of(id);
-            }
-            entry.received(number);
-            return Optional.empty();
+            return new Comparison(id, target.equals(client) ? Outcome.SAME : Outcome.CHANGED);
         }
 
         private long announce(@Nullable EntryVersion target) {

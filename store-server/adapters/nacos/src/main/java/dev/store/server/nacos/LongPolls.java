@@ -47,7 +47,10 @@ final class LongPolls {
         EventLoop loop = call.context().eventLoop().withoutContext();
         CompletableFuture<List<EntryId>> result = new CompletableFuture<>();
         Listeners listeners = new Listeners(shared, loop, STREAM_ID, id -> result.complete(List.of(id)));
-        CompletableFuture<List<EntryId>> compared = listeners.listen(call, call.client(), md5s);
+        ClientInstance client = call.client();
+        // A client keeps polling one member until that fails, so a member that is cut off must fail.
+        CompletableFuture<List<EntryId>> compared =
+                shared.backend().fresh().thenComposeAsync(_ -> listeners.listen(call, client, md5s), loop);
         CompletableFuture<Boolean> waited = compared.handleAsync(
                 (changed, failure) -> {
                     boolean waits = failure == null && changed.isEmpty() && waitMillis > 0;

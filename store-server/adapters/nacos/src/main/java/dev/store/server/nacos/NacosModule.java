@@ -4,6 +4,7 @@ import dev.store.api.error.StoreException;
 import dev.store.server.configuration.ConfigModule;
 import dev.store.server.discovery.DiscoveryModule;
 import dev.store.server.kernel.grpc.LocalChannel;
+import dev.store.server.kernel.http.HttpPort;
 import dev.store.server.kernel.http.HttpServer;
 import dev.store.server.kernel.metrics.MetricsCollector;
 import dev.store.server.kernel.module.Ports;
@@ -65,10 +66,16 @@ final class NacosModule implements ServerModule {
                     "cannot listen on " + grpcListen + ", the port of nacos.listen plus 1000: " + e.getCause(), e);
         }
         PasswordLogins logins = new PasswordLogins(backend, access.accounts().sharedLogins());
-        http = ports.http()
-                .only((routes, calls) ->
-                        routes.addBelow(HttpApi.PATH, Backend.VIA, new HttpApi(shared, calls, logins, waiting)))
-                .start(listen);
+        HttpPort routes = ports.http()
+                .only((table, calls) ->
+                        table.addBelow(HttpApi.PATH, Backend.VIA, new HttpApi(shared, calls, logins, waiting)));
+        try {
+            http = routes.start(listen);
+        } catch (IOException e) {
+            throw new IOException("cannot listen on " + listen + ", the address of nacos.listen: " + e.getCause(), e);
+        }
+        // The first use of the JSON mappers loads hundreds of classes, which must not stall an event loop.
+        var _ = Fields.ofJson("", Json.bytes(Payloads.success()).toByteArray());
     }
 
     @Override

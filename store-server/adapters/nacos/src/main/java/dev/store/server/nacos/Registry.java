@@ -143,14 +143,17 @@ final class Registry {
     CompletableFuture<RegisterResponse> register(
             Sender sender, ServiceId service, Instance instance, String registration) {
         String namespace = service.key().namespace();
-        return backend.hold(() -> backend.fresh().thenCompose(_ -> {
+        return backend.hold(() -> backend.caughtUp().thenCompose(_ -> {
             RegisterRequest.Builder request = RegisterRequest.newBuilder()
                     .setNamespace(namespace)
                     .setInstance(instance)
                     .setRegistration(registration);
             LiveInstance live = view.find(namespace, InstanceKey.of(instance));
             Instance stored = live == null ? null : live.peek().registered();
-            if (live == null || stored == null || !fingerprint(stored).equals(fingerprint(instance))) {
+            if (live == null
+                    || stored == null
+                    || !fingerprint(stored).equals(fingerprint(instance))
+                    || (stored.equals(instance) && !live.hasChecks())) {
                 return sender.call(DiscoveryGrpc.getRegisterMethod(), request.build());
             }
             return sender.call(

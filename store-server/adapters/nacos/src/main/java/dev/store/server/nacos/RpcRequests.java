@@ -32,8 +32,7 @@ final class RpcRequests {
     private final Shared shared;
     private final NacosSettings settings;
 
-    /** @param notified whether the client says that it asks because it was told of a change */
-    record Call(Connection connection, RpcSender sender, Fields body, boolean notified) {}
+    record Call(Connection connection, RpcSender sender, Fields body) {}
 
     /** Serves a request on the event loop, and completes with the JSON of the response. */
     interface Handler {
@@ -50,7 +49,7 @@ final class RpcRequests {
 
     private CompletableFuture<ByteString> query(Call call) {
         EntryId id = EntryId.of(settings, call.body());
-        boolean announced = call.notified() && call.connection().listeners().has(id);
+        boolean announced = call.connection().listeners().awaitsFetch(id);
         return shared.reads()
                 .query(
                         call.sender(),

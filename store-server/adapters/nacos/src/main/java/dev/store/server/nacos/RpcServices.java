@@ -34,7 +34,10 @@ final class RpcServices {
         this.counts = shared.backend().requests();
     }
 
-    /** Any unary call may be the health check that keeps instances alive. The calls that it causes are admitted by their own class. */
+    /**
+     * Any unary call may be the health check that keeps instances alive; the calls that it causes are admitted by their own class. The
+     * stream is not paced like a subscription, because a client that waits for its setup gives up and opens yet another connection.
+     */
     Map<ServerServiceDefinition, WorkClass> bound() {
         return Map.of(
                 ServerServiceDefinition.builder(RequestGrpc.getServiceDescriptor())
@@ -44,7 +47,7 @@ final class RpcServices {
                 ServerServiceDefinition.builder(BiRequestStreamGrpc.getServiceDescriptor())
                         .addMethod(BiRequestStreamGrpc.getRequestBiStreamMethod(), this::stream)
                         .build(),
-                WorkClass.SUBSCRIPTION);
+                WorkClass.REGISTRATION);
     }
 
     private static Channel channel(ServerCall<?, ?> call) {
@@ -119,10 +122,7 @@ final class RpcServices {
         LocalChannel.Client client = new LocalChannel.Client(
                 connection.peer(), Sender.credential(token), Backend.VIA, type, route.work(), null, null);
         return new RpcRequests.Call(
-                connection,
-                new RpcSender(connections.local(), client, connection.loop()),
-                body(request),
-                "true".equals(headers.get("notify")));
+                connection, new RpcSender(connections.local(), client, connection.loop()), body(request));
     }
 
     private static Fields body(Payload payload) {

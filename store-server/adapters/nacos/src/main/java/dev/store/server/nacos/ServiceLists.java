@@ -117,17 +117,15 @@ final class ServiceLists implements ServiceDirectory.ChangeListener {
     }
 
     /**
-     * Reads a list for a client that may read it. Without a majority, the member's last known state is better than none, but a client
-     * replaces its instances with the result. So only a member that is current reports that there are none.
+     * Reads a list for a client that may read it. The view may lag, but a client replaces its instances with the result. So the member
+     * confirms with a majority that there are none.
      */
     CompletableFuture<Encoded> read(Selection selection) {
-        return backend.isCurrent()
-                .thenCompose(current -> hosts(selection).thenApply(hosts -> {
-                    if (!current && hosts.equals(EMPTY)) {
-                        throw Backend.notCurrent();
-                    }
-                    return hosts;
-                }));
+        return backend.caughtUp()
+                .thenCompose(_ -> hosts(selection))
+                .thenCompose(hosts -> hosts.equals(EMPTY)
+                        ? backend.fresh().thenCompose(_ -> hosts(selection))
+                        : CompletableFuture.completedFuture(hosts));
     }
 
     /** The list in this member's view. */
@@ -172,9 +170,9 @@ final class ServiceLists implements ServiceDirectory.ChangeListener {
         int size = request.number("pageSize", 20, 0, Integer.MAX_VALUE);
         long skipped = Math.max(0, request.number("pageNo", 1, 0, Integer.MAX_VALUE) - 1L) * size;
         return sender.authorize((permissions, _) -> permissions.requireSome(AccessKind.ACCESS_KIND_SERVICES, namespace))
-                .thenCompose(caller -> backend.isCurrent()
+                .thenCompose(caller -> backend.fresh()
                         .thenApplyAsync(
-                                current -> {
+                                _ -> {
                                     ReadFilter filter = backend.authorizer().filter(caller, "ServiceList");
                                     List<String> names = services.populated(namespace).stream()
                                             .filter(name -> filter.allows(RequiredPermission.read(
@@ -184,9 +182,7 @@ final class ServiceLists implements ServiceDirectory.ChangeListener {
                                             .map(name -> name.substring(prefix.length()))
                                             .sorted()
                                             .toList();
-                                    if (!current && names.isEmpty()) {
-                                        throw Backend.notCurrent();
-                                    }
+
                                     return new Names(
                                             names.size(),
                                             names.stream()
