@@ -97,7 +97,7 @@ public final class LocalCluster extends Cluster {
                 new LocalCluster(layout.resolve("bin/store"), voters, learners, secure, "", Listeners.DEFAULT);
         // The last node's default DNS port is among the next free ports.
         int gap = 10;
-        cluster.nacosPort = Ports.freeBlock(gap + NACOS_GRPC_OFFSET + cluster.size()) + gap;
+        cluster.nacosPort = Ports.freeBlocks(gap + cluster.size(), NACOS_GRPC_OFFSET) + gap;
         return started(cluster);
     }
 

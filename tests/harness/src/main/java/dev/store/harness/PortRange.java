@@ -38,6 +38,10 @@ final class PortRange {
         return new PortRange(FIRST, LAST, offset);
     }
 
+    boolean contains(int port) {
+        return port >= first && port <= last;
+    }
+
     /** Allocates consecutive free ports, and returns the first. */
     synchronized int take(int count, IntPredicate isFree) {
         int found = 0;

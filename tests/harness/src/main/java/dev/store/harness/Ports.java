@@ -30,6 +30,13 @@ public final class Ports {
         return RANGE.take(count, FreePorts::isFree);
     }
 
+    /** Like {@link #freeBlock}, for a server that also listens on each port plus a distance. */
+    public static int freeBlocks(int count, int distance) {
+        return RANGE.take(
+                count,
+                port -> RANGE.contains(port + distance) && FreePorts.isFree(port) && FreePorts.isFree(port + distance));
+    }
+
     private static PortRange configuredRange() {
         int offset = ThreadLocalRandom.current().nextInt();
         String range = System.getProperty("jepsen.ports");
