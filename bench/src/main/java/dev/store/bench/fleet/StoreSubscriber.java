@@ -39,7 +39,7 @@ final class StoreSubscriber implements Subscriber {
     StoreSubscriber(Client client, Profile profile, boolean balancers) {
         this.client = client;
         for (String service : profile.watched()) {
-            subscriptions.add(new ServiceSubscription(service));
+            subscriptions.add(new ServiceSubscription(service, balancers));
             if (balancers) {
                 subscriptions.add(new PolicySubscription(service));
             }
@@ -118,18 +118,22 @@ final class StoreSubscriber implements Subscriber {
 
     private final class ServiceSubscription extends Subscription {
         private final String service;
+        private final boolean withReserve;
         private long lastChange;
         private long checksum;
 
-        ServiceSubscription(String service) {
+        ServiceSubscription(String service, boolean withReserve) {
             super(DiscoveryGrpc.getWatchServicesMethod());
             this.service = service;
+            this.withReserve = withReserve;
         }
 
         @Override
         MessageLite request() {
-            WatchServicesRequest.Builder request =
-                    WatchServicesRequest.newBuilder().setService(service).setAtLeastRevision(client.revision());
+            WatchServicesRequest.Builder request = WatchServicesRequest.newBuilder()
+                    .setService(service)
+                    .setWithReserve(withReserve)
+                    .setAtLeastRevision(client.revision());
             if (checksum != 0) {
                 request.addKnown(KnownService.newBuilder()
                         .setService(service)
