@@ -104,16 +104,12 @@ final class NacosCluster implements BeforeAllCallback, AfterEachCallback, AfterA
     }
 
     Application start(String user, List<String> program) throws IOException {
-        return start(user, PASSWORD, program);
-    }
-
-    Application start(String user, String password, List<String> program) throws IOException {
         Path home = Files.createTempDirectory(cluster.directory(), "application-");
         Application application = new Application(
                 cluster.namespaces().orElseThrow().placeClient(),
                 home,
                 program,
-                Map.of("SERVERS", servers(), "USERNAME", user, "PASSWORD", password));
+                Map.of("SERVERS", servers(), "USERNAME", user, "PASSWORD", PASSWORD));
         applications.add(application);
         return application;
     }
