@@ -1,14 +1,8 @@
 package dev.store.server.mesh.traffic;
 
-import com.google.common.hash.Hasher;
-import com.google.common.hash.Hashing;
 import dev.store.api.Limits;
-import dev.store.api.error.ErrorCode;
-import dev.store.api.error.StoreException;
 import dev.store.api.v1.AccessAction;
 import dev.store.api.v1.AccessKind;
-import dev.store.api.v1.ChangeServiceRequest;
-import dev.store.api.v1.ChangeServiceResponse;
 import dev.store.api.v1.CheckState;
 import dev.store.api.v1.DescribeServiceRequest;
 import dev.store.api.v1.DescribeServiceResponse;
@@ -25,40 +19,24 @@ import dev.store.raft.access.PermissionSet;
 import dev.store.raft.access.RequiredPermission;
 import dev.store.raft.keyspace.request.Requests;
 import dev.store.server.discovery.DiscoveryModule;
-import dev.store.server.discovery.registry.OperatorChanges;
 import dev.store.server.discovery.request.InstanceRequests;
-import dev.store.server.discovery.view.LiveInstance;
 import dev.store.server.discovery.view.ServiceAlternatives;
 import dev.store.server.discovery.view.ServiceSnapshot;
 import dev.store.server.discovery.view.ServiceStanding;
 import dev.store.server.kernel.auth.MethodPermission;
 import dev.store.server.kernel.module.ServerContext;
 import dev.store.server.kernel.read.Reads;
-import dev.store.server.kernel.records.OptimisticRetry;
 import dev.store.server.mesh.policy.TrafficPolicies;
 import dev.store.server.peer.v1.ServiceClientsRequest;
 import dev.store.server.peer.v1.ServiceClientsResponse;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Serves {@code Traffic.DescribeService}, and {@code Traffic.ChangeService}, whose dry run describes the changed service. */
+/** Serves {@code Traffic.DescribeService}. */
 final class ServiceReports {
     static final MethodPermission<DescribeServiceRequest> DESCRIBE =
             MethodPermission.read(AccessKind.ACCESS_KIND_SERVICES, request -> NameRange.of(request.getService()));
-
-    static final MethodPermission<ChangeServiceRequest> CHANGE =
-            MethodPermission.writes((permissions, caller, request) -> {
-                boolean deletes = request.getAction() == ChangeServiceRequest.Action.ACTION_DELETE;
-                permissions.require(on(
-                        caller,
-                        request.getService(),
-                        deletes ? AccessAction.ACCESS_ACTION_MANAGE : AccessAction.ACCESS_ACTION_WRITE));
-                permissions.require(on(caller, request.getService(), AccessAction.ACCESS_ACTION_READ));
-            });
-
-    private static final int TRIES = 5;
 
     private final DiscoveryModule discovery;
     private final TrafficPolicies policies;
@@ -79,7 +57,7 @@ final class ServiceReports {
         this.context = context;
     }
 
-    private static RequiredPermission on(Caller caller, String service, AccessAction... anyOf) {
+    static RequiredPermission on(Caller caller, String service, AccessAction... anyOf) {
         return new RequiredPermission(
                 List.of(anyOf), AccessKind.ACCESS_KIND_SERVICES, caller.namespace(), NameRange.of(service));
     }
@@ -124,7 +102,7 @@ final class ServiceReports {
     }
 
     /** A copy lists its instances as healthy even if their region is down, so the calls name the targets that are in doubt. */
-    private ServiceCalls calls(Caller caller, String service, CallShares shares, ServiceStanding standing) {
+    ServiceCalls calls(Caller caller, String service, CallShares shares, ServiceStanding standing) {
         ServiceCalls.Builder calls = shares.calls(discovery.regions().isEvacuated()).toBuilder();
         new ServiceAlternatives(discovery.view(), discovery.regions())
                 .of(caller.namespace(), service, standing).stream()
@@ -135,7 +113,7 @@ final class ServiceReports {
         return calls.build();
     }
 
-    private ServiceRoutes routes(Caller caller, String service) {
+    ServiceRoutes routes(Caller caller, String service) {
         return new ServiceRoutes(
                 caller.namespace(),
                 service,
@@ -216,73 +194,5 @@ final class ServiceReports {
                     + ": the callers and the configuration subscribers that are connected there are missing");
         }
         return response.build();
-    }
-
-    CompletableFuture<ChangeServiceResponse> change(Caller caller, ChangeServiceRequest request) {
-        if (request.getDryRun() != request.getIfEffect().isEmpty()) {
-            throw ExplainRequests.invalid(
-                    "if_effect", request.getIfEffect(), "either the effect of a dry run, or dry_run");
-        }
-        return OptimisticRetry.run(TRIES, _ -> attempt(caller, request), () -> changed(request));
-    }
-
-    private record Preview(OperatorChanges.Plan plan, ChangeServiceResponse.Builder response) {}
-
-    /** Completes with empty if the service has changed between the preview and the write. */
-    private CompletableFuture<Optional<ChangeServiceResponse>> attempt(Caller caller, ChangeServiceRequest request) {
-        return ExplainRequests.compute(context.records(), caller, revision -> preview(caller, request, revision))
-                .thenCompose(preview -> {
-                    if (request.getDryRun()) {
-                        return CompletableFuture.completedFuture(
-                                Optional.of(preview.response().build()));
-                    }
-                    if (!preview.response().getEffect().equals(request.getIfEffect())) {
-                        throw changed(request);
-                    }
-                    return discovery
-                            .operatorChanges()
-                            .commit(caller, preview.plan())
-                            .thenApply(written -> written.map(revision -> preview.response()
-                                    .setHeader(context.headers().at(revision))
-                                    .build()));
-                });
-    }
-
-    private Preview preview(Caller caller, ChangeServiceRequest request, long revision) {
-        OperatorChanges.Plan plan =
-                discovery.operatorChanges().plan(caller, request, revision, System.currentTimeMillis());
-        ServiceRoutes routes = routes(caller, plan.service());
-        CallShares before = new CallShares(routes, plan.before());
-        CallShares after = new CallShares(routes, plan.after());
-
-        ChangeServiceResponse.Builder response = ChangeServiceResponse.newBuilder()
-                .setBefore(calls(caller, plan.service(), before, plan.before()))
-                .setAfter(calls(caller, plan.service(), after, plan.after()));
-        Hasher effect = Hashing.sha256().newHasher().putInt(request.getActionValue());
-        LiveInstance instance = plan.instance();
-        ServiceSnapshot deleted = instance == null ? plan.before().snapshot() : null;
-        if (deleted != null) {
-            effect.putBytes(deleted.policy().toByteArray());
-        }
-        if (instance != null) {
-            // An instance that was registered again under the same name is another one.
-            effect.putLong(instance.createRevision());
-            response.setInstanceBefore(before.describe(instance.state()));
-            ServiceSnapshot next = plan.after().snapshot();
-            LiveInstance changed = next == null ? null : next.find(instance.key());
-            if (changed != null) {
-                response.setInstanceAfter(after.describe(changed.state()));
-            }
-        }
-        response.setEffect(
-                effect.putBytes(response.build().toByteArray()).hash().toString());
-        return new Preview(plan, response.setHeader(context.headers().at(revision)));
-    }
-
-    private static StoreException changed(ChangeServiceRequest request) {
-        return new StoreException(
-                ErrorCode.VERSION_CONFLICT,
-                "service " + request.getService()
-                        + " has changed since the dry run, so nothing was done; repeat the dry run");
     }
 }

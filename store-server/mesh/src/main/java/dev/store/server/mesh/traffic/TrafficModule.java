@@ -72,7 +72,8 @@ public final class TrafficModule implements ServerModule {
         ports.topics().add(SubscriptionCommand.CommandCase.TRAFFIC, service.topic());
         addCallers(ServiceClients.subscribers(ports.topics().clients()));
         ServiceClients clients = new ServiceClients(callers, versions, context);
-        ports.grpc().add(service.bound(new ServiceReports(discovery, policies, clients, survey, context)));
+        ServiceReports reports = new ServiceReports(discovery, policies, clients, survey, context);
+        ports.grpc().add(service.bound(reports, new ServiceChanges(discovery, reports, context)));
         ports.grpc().addInternal(new TrafficPeerService(survey, clients));
     }
 

@@ -89,7 +89,7 @@ final class TrafficService {
                 : NameRange.of(name);
     }
 
-    ServerServiceDefinition bound(ServiceReports reports) {
+    ServerServiceDefinition bound(ServiceReports reports, ServiceChanges changes) {
         return new ServiceMethods(TrafficGrpc.getServiceDescriptor(), Caller.STORE)
                 .unary(
                         TrafficGrpc.getGetMethod(),
@@ -101,7 +101,7 @@ final class TrafficService {
                         this::explain)
                 .unary(TrafficGrpc.getSubscribersMethod(), SUBSCRIBERS, this::subscribers)
                 .unary(TrafficGrpc.getDescribeServiceMethod(), ServiceReports.DESCRIBE, reports::describe)
-                .unary(TrafficGrpc.getChangeServiceMethod(), ServiceReports.CHANGE, reports::change)
+                .unary(TrafficGrpc.getChangeServiceMethod(), ServiceChanges.CHANGE, changes::change)
                 .as(WorkClass.ADMINISTRATION)
                 .serveEncoded(
                         TrafficGrpc.getWatchMethod(),
