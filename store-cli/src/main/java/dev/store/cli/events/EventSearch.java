@@ -1,5 +1,7 @@
 package dev.store.cli.events;
 
+import dev.store.api.error.ErrorCode;
+import dev.store.api.error.StoreException;
 import dev.store.api.v1.ChangeEvent;
 import dev.store.api.v1.EventsGrpc;
 import dev.store.api.v1.ListEventsRequest;
@@ -34,6 +36,13 @@ record EventSearch(List<ChangeEvent> events, long revision, List<String> warning
         while (more && found.size() <= limit) {
             request.setLimit(Math.min(PAGE, limit + 1 - found.size()));
             ListEventsResponse page = client.unary(EventsGrpc.getListMethod(), request.build());
+            if (page.getEventsList().stream()
+                    .anyMatch(event -> event.getSummary().isEmpty())) {
+                throw new StoreException(
+                        ErrorCode.UNIMPLEMENTED,
+                        client.endpoint()
+                                + " runs an older version, which ignores the filters; name an upgraded member with --endpoints");
+            }
             if (request.getBeforeRevision() == 0) {
                 revision = page.getHeader().getRevision();
                 // Any member that has this revision gives the same further pages.

@@ -89,6 +89,19 @@ class EventsCommandTest {
     }
 
     @Test
+    void theUnfilteredEventsOfAnOlderMemberAreNotShown() throws IOException {
+        try (ScriptedMember member = ScriptedMember.start(ScriptedMember.unary(
+                EventsGrpc.getListMethod(),
+                _ -> page(0, event(9, "a").toBuilder().clearSummary().build()).build()))) {
+            CommandRun run = CommandRun.against(member.endpoint()).run("events");
+
+            assertThat(run.exitCode()).isNotZero();
+            assertThat(run.out()).isEmpty();
+            assertThat(run.err()).contains("older version");
+        }
+    }
+
+    @Test
     void wrongFiltersAreRefused() throws IOException {
         try (ScriptedMember member = ScriptedMember.start()) {
             for (String wrong :
@@ -121,6 +134,7 @@ class EventsCommandTest {
                 .setRevision(revision)
                 .setKind(EventKind.EVENT_KIND_CONFIG)
                 .setName("g/" + name)
+                .setSummary("Entry deleted")
                 .build();
     }
 }
