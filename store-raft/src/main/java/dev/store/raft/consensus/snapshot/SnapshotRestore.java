@@ -1,7 +1,6 @@
 package dev.store.raft.consensus.snapshot;
 
 import dev.store.raft.ReplicaException;
-import dev.store.raft.access.AccessTable;
 import dev.store.raft.consensus.datadir.DataDirectory;
 import dev.store.raft.consensus.datadir.Directories;
 import dev.store.raft.consensus.datadir.PrivateDirectory;
@@ -78,7 +77,7 @@ public final class SnapshotRestore {
 
     /** Reads a restored state. */
     public interface Inspection<T> {
-        T of(KeyspaceView state, AccessTable access) throws IOException;
+        T of(Keyspace state, KeyspaceView view) throws IOException;
     }
 
     /** Inspects the state in a data directory that was just restored. It opens a copy, because opening changes the files. */
@@ -88,7 +87,7 @@ public final class SnapshotRestore {
             SnapshotFiles.copyState(snapshotDirectory(dataDirectory, restored.index()), copy);
             try (Keyspace state = new RocksFormat(dataDirectory.resolve("native")).open(copy);
                     KeyspaceView view = state.view()) {
-                return inspection.of(view, state.access());
+                return inspection.of(state, view);
             }
         } finally {
             Directories.delete(copy);

@@ -12,7 +12,9 @@ import dev.store.server.kernel.records.RecordChange;
 import dev.store.server.kernel.records.RecordView;
 import dev.store.server.kernel.records.ViewMemory;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /** The view of the stored events: the operators' changes whose history has been compacted, or is about to be. Thread-safe. */
@@ -31,6 +33,13 @@ final class ArchiveView implements RecordView {
 
     synchronized <T> T read(Function<EventIndex, T> reader) {
         return reader.apply(events);
+    }
+
+    /** Those of some events that are not stored. */
+    synchronized Map<Position, ChangeEvent> lacking(Map<Position, ChangeEvent> some) {
+        Map<Position, ChangeEvent> lacking = new TreeMap<>(some);
+        lacking.keySet().removeIf(events.through(Long.MAX_VALUE)::containsKey);
+        return lacking;
     }
 
     @Override

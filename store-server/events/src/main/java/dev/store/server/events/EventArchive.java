@@ -48,9 +48,7 @@ final class EventArchive {
         return context.records()
                 .fresh(ReadOptions.getDefaultInstance())
                 .thenCompose(_ -> context.reads().pool().submit(() -> changes.unarchived(revision)))
-                .thenCompose(events -> context.replica().featureLevel() >= FeatureLevel.STAGED_RELEASES
-                        ? put(events)
-                        : CompletableFuture.completedFuture(null))
+                .thenCompose(events -> isEnabled() ? put(events) : CompletableFuture.completedFuture(null))
                 .exceptionallyCompose(failure -> {
                     if (GrpcErrors.fromGrpc(failure).code() != ErrorCode.NO_SPACE) {
                         return CompletableFuture.failedFuture(failure);
@@ -58,6 +56,19 @@ final class EventArchive {
                     LOG.warn("the disk is full, so the events up to revision {} are not kept", revision);
                     return CompletableFuture.completedFuture(null);
                 });
+    }
+
+    /** Stores the events that a restore has left, if there are any. Every restored member has the same ones. */
+    CompletableFuture<?> save(RestoredEvents restored) {
+        if (!isEnabled() || !restored.exist()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return put(view.lacking(restored.read()))
+                .thenRunAsync(restored::delete, context.threads().background());
+    }
+
+    private boolean isEnabled() {
+        return context.replica().featureLevel() >= FeatureLevel.STAGED_RELEASES;
     }
 
     /** Deletes the expired events, and then those that exceed the archive's size. */

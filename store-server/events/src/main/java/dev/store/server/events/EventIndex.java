@@ -1,21 +1,27 @@
 package dev.store.server.events;
 
+import com.google.common.collect.AbstractIterator;
 import com.google.common.collect.Interner;
 import com.google.common.collect.Interners;
+import com.google.common.collect.Iterators;
 import com.google.protobuf.ByteString;
 import dev.store.api.v1.ChangeEvent;
 import dev.store.api.v1.EventKind;
+import dev.store.api.v1.ReviewTarget;
 import dev.store.raft.keyspace.RecordKey;
 import dev.store.raft.keyspace.RecordKind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Operators' changes in memory, in the order of their revisions. Not thread-safe.
@@ -25,7 +31,10 @@ import java.util.TreeMap;
  */
 final class EventIndex {
     /** The heap that an event takes in addition to its encoded size. */
-    private static final int OVERHEAD_BYTES = 320;
+    private static final int OVERHEAD_BYTES = 400;
+
+    /** A search reads this many events in order, which fills the page unless its filter matches few. */
+    private static final int SCANNED_EVENTS = 1_000;
 
     /** A namespace that uses less than this is no flood. */
     private static final int MIN_SHARE_BYTES = 16 << 10;
@@ -60,7 +69,31 @@ final class EventIndex {
     /** What must change so that the index fits into its limit. */
     record Eviction(Map<Position, ChangeEvent> gaps, List<Position> removed) {}
 
+    /** All that a filter, apart from its times, and a permission can tell of an event. Most subjects have many events. */
+    private record Subject(
+            String namespace,
+            EventKind kind,
+            String name,
+            String principal,
+            String author,
+            String approver,
+            List<ReviewTarget> targets) {
+        static Subject of(ChangeEvent event) {
+            ChangeEvent.ConfigDetails config = event.getConfig();
+            return new Subject(
+                    event.getNamespace(),
+                    event.getKind(),
+                    event.getName(),
+                    event.getPrincipal(),
+                    config.getAuthor(),
+                    config.getReview().getApprover(),
+                    config.getRequest().getTargetsList());
+        }
+    }
+
     private final NavigableMap<Position, ChangeEvent> events = new TreeMap<>();
+    private final Map<Subject, NavigableMap<Position, ChangeEvent>> bySubject = new HashMap<>();
+    private final Map<Position, ChangeEvent> gaps = new HashMap<>();
     private long bytes;
 
     static boolean isGap(ChangeEvent event) {
@@ -74,18 +107,86 @@ final class EventIndex {
     void put(Position position, ChangeEvent event) {
         remove(position);
         bytes += size(event);
-        events.put(
-                position,
-                event.toBuilder()
-                        .setNamespace(NAMES.intern(event.getNamespace()))
-                        .setName(NAMES.intern(event.getName()))
-                        .setPrincipal(NAMES.intern(event.getPrincipal()))
-                        .build());
+        ChangeEvent stored = event.toBuilder()
+                .setNamespace(NAMES.intern(event.getNamespace()))
+                .setName(NAMES.intern(event.getName()))
+                .setPrincipal(NAMES.intern(event.getPrincipal()))
+                .build();
+        events.put(position, stored);
+        bySubject.computeIfAbsent(Subject.of(stored), _ -> new TreeMap<>()).put(position, stored);
+        if (isGap(stored)) {
+            gaps.put(position, stored);
+        }
     }
 
     void remove(Position position) {
         ChangeEvent removed = events.remove(position);
-        bytes -= removed == null ? 0 : size(removed);
+        if (removed != null) {
+            bytes -= size(removed);
+            gaps.remove(position);
+            bySubject.computeIfPresent(Subject.of(removed), (_, same) -> {
+                same.remove(position);
+                return same.isEmpty() ? null : same;
+            });
+        }
+    }
+
+    Collection<ChangeEvent> gaps() {
+        return gaps.values();
+    }
+
+    /** The newest revision whose events are all before a time, by bisection. Timestamps never fall. */
+    long revisionBefore(long timeMs) {
+        long low = 0;
+        long high = events.isEmpty() ? 0 : events.lastKey().revision();
+        while (low < high) {
+            long middle = high - (high - low) / 2;
+            Map.Entry<Position, ChangeEvent> last = events.lowerEntry(Position.after(middle));
+            if (last == null || last.getValue().getAtMs() < timeMs) {
+                low = middle;
+            } else {
+                high = middle - 1;
+            }
+        }
+        return low;
+    }
+
+    /**
+     * The events up to and including a revision, newest first. After the first ones, it leaves out those of other subjects. A search
+     * therefore costs its page, and at most one test of each subject.
+     *
+     * @param wanted tests a subject by one of its events
+     */
+    Iterator<ChangeEvent> newestFirst(long revision, Predicate<ChangeEvent> wanted) {
+        return new AbstractIterator<>() {
+            private Iterator<Map.Entry<Position, ChangeEvent>> rest =
+                    through(revision).descendingMap().entrySet().iterator();
+            private int read;
+
+            @Override
+            protected @Nullable ChangeEvent computeNext() {
+                if (!rest.hasNext()) {
+                    return endOfData();
+                }
+                Map.Entry<Position, ChangeEvent> next = rest.next();
+                if (++read == SCANNED_EVENTS) {
+                    rest = before(next.getKey(), wanted);
+                }
+                return next.getValue();
+            }
+        };
+    }
+
+    private Iterator<Map.Entry<Position, ChangeEvent>> before(Position position, Predicate<ChangeEvent> wanted) {
+        return Iterators.mergeSorted(
+                bySubject.values().stream()
+                        .filter(same -> wanted.test(same.firstEntry().getValue()))
+                        .map(same -> same.headMap(position, false)
+                                .descendingMap()
+                                .entrySet()
+                                .iterator())
+                        .toList(),
+                Map.Entry.<Position, ChangeEvent>comparingByKey().reversed());
     }
 
     /** A live view of the events up to and including a revision, oldest first. */

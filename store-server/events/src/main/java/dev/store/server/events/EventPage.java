@@ -2,6 +2,7 @@ package dev.store.server.events;
 
 import dev.store.api.v1.ChangeEvent;
 import dev.store.api.v1.ListEventsResponse;
+import java.util.Collection;
 import java.util.List;
 
 /** One page of events while it is collected, from the newest revision backwards. Not thread-safe. */
@@ -86,9 +87,14 @@ final class EventPage {
         response.setCompactedUntilMs(atMs);
     }
 
-    void addGap(ChangeEvent gap) {
-        if (gap.getNamespace().isEmpty() || selection.coversNamespace(gap)) {
-            response.setDroppedUntilMs(Math.max(response.getDroppedUntilMs(), gap.getAtMs()));
+    /** Reports those of the gaps that the search has passed. */
+    void addGaps(Collection<ChangeEvent> gaps) {
+        for (ChangeEvent gap : gaps) {
+            if (gap.getRevision() > next
+                    && !selection.isTooOld(gap)
+                    && (gap.getNamespace().isEmpty() || selection.coversNamespace(gap))) {
+                response.setDroppedUntilMs(Math.max(response.getDroppedUntilMs(), gap.getAtMs()));
+            }
         }
     }
 

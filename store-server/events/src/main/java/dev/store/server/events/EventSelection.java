@@ -104,12 +104,15 @@ final class EventSelection {
     }
 
     boolean includes(ChangeEvent event) {
-        if (!kinds.contains(event.getKind())
-                || !coversNamespace(event)
-                || isTooOld(event)
-                || (filter.getUntilMs() != 0 && event.getAtMs() >= filter.getUntilMs())
-                || (filter.getRetainedOnly() && !event.getRetained())
-                || !matchesPrincipal(event)) {
+        return !isTooOld(event)
+                && (filter.getUntilMs() == 0 || event.getAtMs() < filter.getUntilMs())
+                && (!filter.getRetainedOnly() || event.getRetained())
+                && includesSubject(event);
+    }
+
+    /** Tests what an event is about and who made it. {@link EventIndex} groups the operators' changes by the fields that this reads. */
+    boolean includesSubject(ChangeEvent event) {
+        if (!kinds.contains(event.getKind()) || !coversNamespace(event) || !matchesPrincipal(event)) {
             return false;
         } else if (!event.getConfig().hasRequest()) {
             return matches(event.getName()) && isAllowed.test(permission(event, event.getName()));

@@ -18,6 +18,9 @@ public final class EventsModule implements ServerModule {
     /** A search first reads the history that was written since. */
     private static final Duration FOLLOW_INTERVAL = Duration.ofSeconds(5);
 
+    /** After a restore, searches miss its events until the first run. */
+    private static final Duration RESTORED_INTERVAL = Duration.ofSeconds(1);
+
     private final ArchiveView view = new ArchiveView();
     private volatile @Nullable EventsService service;
     private volatile @Nullable EventArchive archive;
@@ -44,11 +47,14 @@ public final class EventsModule implements ServerModule {
         service = events;
         ports.grpc().add(events);
 
+        RestoredEvents restored = new RestoredEvents(context.settings().node().data());
         Sweep follow = new Sweep(
                 "new events",
                 () -> CompletableFuture.runAsync(
-                        changes::follow, context.threads().background()));
-        context.threads().every(FOLLOW_INTERVAL, "events", () -> {
+                                changes::follow, context.threads().background())
+                        .thenComposeAsync(
+                                _ -> opened.save(restored), context.threads().background()));
+        context.threads().every(restored.exist() ? RESTORED_INTERVAL : FOLLOW_INTERVAL, "events", () -> {
             if (context.replica().info().ready()) {
                 follow.run();
             }

@@ -1,6 +1,5 @@
 package dev.store.server.events;
 
-import com.google.common.collect.Maps;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
@@ -12,10 +11,9 @@ import dev.store.raft.keyspace.RevisionEvents;
 import dev.store.server.events.EventIndex.Position;
 import dev.store.server.kernel.quota.Namespaces;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
-import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
 /**
@@ -55,15 +53,21 @@ final class RetainedEvents {
     synchronized void search(EventPage page) {
         follow();
         long older = Math.min(archived, page.next());
-        if (search(recent.through(page.next()), page) && archive.read(events -> search(events.through(older), page))) {
+        if (search(recent, page.next(), page) && archive.read(events -> search(events, older, page))) {
             page.searchedDownTo(1);
         }
+        page.addGaps(recent.gaps());
+        page.addGaps(archive.read(events -> List.copyOf(events.gaps())));
     }
 
     /** Returns false if the page is full. */
-    private static boolean search(NavigableMap<Position, ChangeEvent> events, EventPage page) {
+    private static boolean search(EventIndex index, long newest, EventPage page) {
+        long untilMs = page.selection().filter().getUntilMs();
+        long first = untilMs == 0 ? newest : Math.min(newest, index.revisionBefore(untilMs));
         List<ChangeEvent> revision = new ArrayList<>();
-        for (ChangeEvent event : events.descendingMap().values()) {
+        for (Iterator<ChangeEvent> events = index.newestFirst(first, page.selection()::includesSubject);
+                events.hasNext(); ) {
+            ChangeEvent event = events.next();
             if (!revision.isEmpty() && revision.getFirst().getRevision() != event.getRevision()) {
                 if (!page.add(revision) || page.isFull()) {
                     return false;
@@ -72,8 +76,6 @@ final class RetainedEvents {
             }
             if (page.selection().isTooOld(event)) {
                 break;
-            } else if (EventIndex.isGap(event)) {
-                page.addGap(event);
             } else if (page.wants(event)) {
                 revision.add(event);
             }
@@ -84,9 +86,7 @@ final class RetainedEvents {
     /** The events up to and including a revision that the archive lacks. */
     synchronized Map<Position, ChangeEvent> unarchived(long revision) {
         follow();
-        Map<Position, ChangeEvent> missing = new TreeMap<>(recent.through(revision));
-        return archive.read(stored -> Map.copyOf(
-                Maps.filterKeys(missing, position -> !stored.through(revision).containsKey(position))));
+        return archive.lacking(recent.through(revision));
     }
 
     /** Reads the history up to the current revision. */

@@ -123,6 +123,10 @@ class PointInTimeIT {
         restoreAll(revision, recorded);
         client.kv().put("after", "v").join();
         assertThat(cluster.revision()).isGreaterThan(1_000_000_000);
+        Await.until(
+                Await.TIMEOUT,
+                "the events from before the restore",
+                () -> run(0, "bin/store events --name pay/token").contains("Entry deleted"));
         awaitBackup();
     }
 

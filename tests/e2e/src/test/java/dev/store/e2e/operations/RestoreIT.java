@@ -48,6 +48,7 @@ class RestoreIT {
             Sightings seen = new Sightings();
             app.watch().prefix("").resnapshotWhenCompacted().start(seen.as("app"));
             app.kv().put("acknowledged", "v").join();
+            BackupIT.run(store, "config", "publish", "pay/fees", "1", "--comment", "just before the outage");
             cluster.awaitReady(Await.TIMEOUT);
             cluster.node("n2").kill();
             cluster.node("n3").kill();
@@ -63,6 +64,10 @@ class RestoreIT {
             assertThat(app.kv().get("acknowledged").join().entry()).isPresent();
             app.kv().put("after", "v").join();
             seen.await("app after");
+            Await.until(
+                    Await.TIMEOUT,
+                    "the events from before the restore",
+                    () -> store.run("events").output().contains("just before the outage"));
         }
     }
 

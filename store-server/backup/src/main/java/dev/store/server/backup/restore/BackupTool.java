@@ -19,6 +19,7 @@ import dev.store.server.backup.Progress;
 import dev.store.server.backup.Replay;
 import dev.store.server.configuration.content.secret.OfflineSecrets;
 import dev.store.server.configuration.content.secret.SecretsSettings;
+import dev.store.server.events.RestoredEvents;
 import dev.store.server.kernel.settings.ServerArguments;
 import dev.store.server.kernel.settings.ServerSettings;
 import dev.store.server.kernel.settings.SettingsException;
@@ -202,6 +203,7 @@ public final class BackupTool implements Progress {
                     drill
                             || hasSettingsFile
                             || settings.get(SecretsSettings.class).keyFile().isPresent());
+            RestoredEvents.write(state.history(), data);
             RestoredCluster.beginAbove(data, replay.highestRevision());
             PositionFile.restored(data, result.getProperty("history"), drill);
             directory.install(state, settings.node().name(), settings.cluster().id(), Clock.systemUTC());

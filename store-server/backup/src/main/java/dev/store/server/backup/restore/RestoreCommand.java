@@ -7,6 +7,7 @@ import dev.store.raft.consensus.snapshot.SnapshotRestore;
 import dev.store.raft.consensus.snapshot.SnapshotRestore.Restored;
 import dev.store.server.configuration.content.secret.OfflineSecrets;
 import dev.store.server.configuration.content.secret.SecretsSettings;
+import dev.store.server.events.RestoredEvents;
 import dev.store.server.kernel.node.DataDirectoryCheck;
 import dev.store.server.kernel.node.ExitCode;
 import dev.store.server.kernel.node.StartFailure;
@@ -133,10 +134,12 @@ public final class RestoreCommand {
                     + settings.cluster().id());
             PrivateDirectory.exposure(settings.node().data()).ifPresent(warning -> out.println("warning: " + warning));
             Optional<Path> keyFile = settings.get(SecretsSettings.class).keyFile();
-            Optional<String> locked = SnapshotRestore.inspect(settings.node().data(), restored, (state, access) -> {
+            Optional<String> locked = SnapshotRestore.inspect(settings.node().data(), restored, (state, view) -> {
+                RestoredEvents.write(state.history(), settings.node().data());
                 describeAccess(
-                        RestoredAccess.mode(access, settings), settings.node().data());
-                return new OfflineSecrets(state, keyFile).check().problem();
+                        RestoredAccess.mode(state.access(), settings),
+                        settings.node().data());
+                return new OfflineSecrets(view, keyFile).check().problem();
             });
             if (locked.isPresent() && keyFile.isPresent()) {
                 throw new StartFailure(ExitCode.RESTORE_INCOMPLETE, locked.get());

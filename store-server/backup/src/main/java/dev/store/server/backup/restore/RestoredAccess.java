@@ -48,7 +48,7 @@ final class RestoredAccess {
             missing = SnapshotRestore.inspect(
                     data,
                     restored,
-                    (state, access) ->
+                    (_, state) ->
                             AccessRestore.missingIn(state, backups, clusters, data.resolve(DataDirectory.RESTORING)));
         } catch (BackupException | DamageException | IOException e) {
             throw new StartFailure(
