@@ -266,7 +266,9 @@ class EtcdAuthIT {
                         "raftTerm",
                         "raftAppliedIndex"));
         both.same(comparison, "hashes around the compaction revision", side -> {
-            long revision = 0;
+            // The compaction of the changes of users and roles consumes a revision: see etcd-auth-revisions.
+            long revision = revision(side.raw(ROOT, "kv/put", KEY.formatted(base64("hashed"))));
+            side.call(ROOT, "kv/compaction", "{'revision':%d}".formatted(revision));
             for (int i = 0; i < 2; i++) {
                 revision = revision(side.raw(ROOT, "kv/put", KEY.formatted(base64("hashed"))));
             }
