@@ -7759,9 +7759,12 @@ type ConfigReceipt struct {
 	MeantVersion int64        `protobuf:"varint,7,opt,name=meant_version,json=meantVersion,proto3" json:"meant_version,omitempty"`
 	Health       ConfigHealth `protobuf:"varint,8,opt,name=health,proto3,enum=store.v1.ConfigHealth" json:"health,omitempty"`
 	// A random number that identifies the subscription. It changes when the subscriber restarts; see ConfigSubscription.stream_id.
-	StreamId      int64 `protobuf:"varint,9,opt,name=stream_id,json=streamId,proto3" json:"stream_id,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	StreamId int64 `protobuf:"varint,9,opt,name=stream_id,json=streamId,proto3" json:"stream_id,omitempty"`
+	// Set only for a subscriber whose protocol cannot tell whether it has applied a version, such as a listener of Nacos: the
+	// version that it has fetched, or 0. Its `running_version` stays 0.
+	ReceivedVersion *int64 `protobuf:"varint,10,opt,name=received_version,json=receivedVersion,proto3,oneof" json:"received_version,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
 }
 
 func (x *ConfigReceipt) Reset() {
@@ -7853,6 +7856,13 @@ func (x *ConfigReceipt) GetHealth() ConfigHealth {
 func (x *ConfigReceipt) GetStreamId() int64 {
 	if x != nil {
 		return x.StreamId
+	}
+	return 0
+}
+
+func (x *ConfigReceipt) GetReceivedVersion() int64 {
+	if x != nil && x.ReceivedVersion != nil {
+		return *x.ReceivedVersion
 	}
 	return 0
 }
@@ -9372,7 +9382,7 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\x0esilent_members\x18\x03 \x03(\tR\rsilentMembers\x12!\n" +
 	"\fgray_version\x18\x04 \x01(\x03R\vgrayVersion\x12\x1f\n" +
 	"\vrejected_by\x18\x05 \x03(\tR\n" +
-	"rejectedBy\"\xe3\x02\n" +
+	"rejectedBy\"\xa8\x03\n" +
 	"\rConfigReceipt\x124\n" +
 	"\binstance\x18\x01 \x01(\v2\x18.store.v1.ConfigInstanceR\binstance\x12\x16\n" +
 	"\x06member\x18\x02 \x01(\tR\x06member\x12!\n" +
@@ -9382,7 +9392,10 @@ const file_store_v1_config_proto_rawDesc = "" +
 	"\afailure\x18\x06 \x01(\tR\afailure\x12#\n" +
 	"\rmeant_version\x18\a \x01(\x03R\fmeantVersion\x12.\n" +
 	"\x06health\x18\b \x01(\x0e2\x16.store.v1.ConfigHealthR\x06health\x12\x1b\n" +
-	"\tstream_id\x18\t \x01(\x03R\bstreamId\"\x82\x01\n" +
+	"\tstream_id\x18\t \x01(\x03R\bstreamId\x12.\n" +
+	"\x10received_version\x18\n" +
+	" \x01(\x03H\x00R\x0freceivedVersion\x88\x01\x01B\x13\n" +
+	"\x11_received_version\"\x82\x01\n" +
 	"\x16ConfigSubscribeRequest\x124\n" +
 	"\x05start\x18\x01 \x01(\v2\x1c.store.v1.ConfigSubscriptionH\x00R\x05start\x12'\n" +
 	"\x03ack\x18\x02 \x01(\v2\x13.store.v1.ConfigAckH\x00R\x03ackB\t\n" +
@@ -9897,6 +9910,7 @@ func file_store_v1_config_proto_init() {
 	file_store_v1_config_proto_msgTypes[67].OneofWrappers = []any{}
 	file_store_v1_config_proto_msgTypes[73].OneofWrappers = []any{}
 	file_store_v1_config_proto_msgTypes[74].OneofWrappers = []any{}
+	file_store_v1_config_proto_msgTypes[80].OneofWrappers = []any{}
 	file_store_v1_config_proto_msgTypes[81].OneofWrappers = []any{
 		(*ConfigSubscribeRequest_Start)(nil),
 		(*ConfigSubscribeRequest_Ack)(nil),

@@ -3984,6 +3984,7 @@ class ConfigReceipt(_message.Message):
     MEANT_VERSION_FIELD_NUMBER: _builtins.int
     HEALTH_FIELD_NUMBER: _builtins.int
     STREAM_ID_FIELD_NUMBER: _builtins.int
+    RECEIVED_VERSION_FIELD_NUMBER: _builtins.int
     member: _builtins.str
     """Member that serves the subscriber."""
     sent_version: _builtins.int
@@ -4003,6 +4004,10 @@ class ConfigReceipt(_message.Message):
     health: Global___ConfigHealth.ValueType
     stream_id: _builtins.int
     """A random number that identifies the subscription. It changes when the subscriber restarts; see ConfigSubscription.stream_id."""
+    received_version: _builtins.int
+    """Set only for a subscriber whose protocol cannot tell whether it has applied a version, such as a listener of Nacos: the
+    version that it has fetched, or 0. Its `running_version` stays 0.
+    """
     @_builtins.property
     def instance(self) -> Global___ConfigInstance: ...
     def __init__(
@@ -4017,12 +4022,15 @@ class ConfigReceipt(_message.Message):
         meant_version: _builtins.int = ...,
         health: Global___ConfigHealth.ValueType = ...,
         stream_id: _builtins.int = ...,
+        received_version: _builtins.int | None = ...,
     ) -> None: ...
-    _HasFieldArgType: _TypeAlias = _typing.Literal["instance", b"instance"]  # noqa: Y015
+    _HasFieldArgType: _TypeAlias = _typing.Literal["_received_version", b"_received_version", "instance", b"instance", "received_version", b"received_version"]  # noqa: Y015
     def HasField(self, field_name: _HasFieldArgType) -> _builtins.bool: ...
-    _ClearFieldArgType: _TypeAlias = _typing.Literal["acknowledged_at_ms", b"acknowledged_at_ms", "failure", b"failure", "health", b"health", "instance", b"instance", "meant_version", b"meant_version", "member", b"member", "running_version", b"running_version", "sent_version", b"sent_version", "stream_id", b"stream_id"]  # noqa: Y015
+    _ClearFieldArgType: _TypeAlias = _typing.Literal["_received_version", b"_received_version", "acknowledged_at_ms", b"acknowledged_at_ms", "failure", b"failure", "health", b"health", "instance", b"instance", "meant_version", b"meant_version", "member", b"member", "received_version", b"received_version", "running_version", b"running_version", "sent_version", b"sent_version", "stream_id", b"stream_id"]  # noqa: Y015
     def ClearField(self, field_name: _ClearFieldArgType) -> None: ...
-    def WhichOneof(self, oneof_group: _Never) -> None: ...
+    _WhichOneofReturnType__received_version: _TypeAlias = _typing.Literal["received_version"]  # noqa: Y015
+    _WhichOneofArgType__received_version: _TypeAlias = _typing.Literal["_received_version", b"_received_version"]  # noqa: Y015
+    def WhichOneof(self, oneof_group: _WhichOneofArgType__received_version) -> _WhichOneofReturnType__received_version | None: ...
 
 Global___ConfigReceipt: _TypeAlias = ConfigReceipt  # noqa: Y015
 
