@@ -284,7 +284,7 @@ class NacosClientsIT {
     private static void assertCached(Application application, String dataId) {
         String reply = application.ask("get " + dataId);
         // The Python client does not fall back to its cache when its connection breaks, with any server.
-        if (!reply.startsWith("error Error [500]")) {
+        if (!reply.startsWith("error Error [500]") && !reply.startsWith("error Error [-401]")) {
             assertThat(reply).isEqualTo(CACHED);
         }
         Await.until(
