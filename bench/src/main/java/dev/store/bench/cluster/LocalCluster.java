@@ -104,7 +104,8 @@ public final class LocalCluster extends Cluster {
     /** Returns the gRPC port of Nacos' protocol on each node, or nothing if the cluster does not serve it. */
     public List<InetSocketAddress> nacosGrpcAddresses() {
         return IntStream.range(0, nacosPort == 0 ? 0 : size())
-                .mapToObj(node -> new InetSocketAddress("127.0.0.1", nacosPort + NACOS_GRPC_OFFSET + node))
+                .mapToObj(node ->
+                        new InetSocketAddress(InetAddress.getLoopbackAddress(), nacosPort + NACOS_GRPC_OFFSET + node))
                 .toList();
     }
 

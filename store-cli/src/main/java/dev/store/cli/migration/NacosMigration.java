@@ -105,7 +105,7 @@ final class NacosMigration {
         }
         long peak = guard.peak(plan);
         deletions.forEach(copy -> store.delete(copy, peak));
-        plan.tally.deferred = plan.deletions.size() - deletions.size();
+        plan.tally.deferred = (long) plan.deletions.size() - deletions.size();
     }
 
     /**

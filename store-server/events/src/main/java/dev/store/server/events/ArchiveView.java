@@ -38,7 +38,8 @@ final class ArchiveView implements RecordView {
     /** Those of some events that are not stored. */
     synchronized Map<Position, ChangeEvent> lacking(Map<Position, ChangeEvent> some) {
         Map<Position, ChangeEvent> lacking = new TreeMap<>(some);
-        lacking.keySet().removeIf(events.through(Long.MAX_VALUE)::containsKey);
+        Set<Position> stored = events.through(Long.MAX_VALUE).keySet();
+        lacking.keySet().removeIf(stored::contains);
         return lacking;
     }
 

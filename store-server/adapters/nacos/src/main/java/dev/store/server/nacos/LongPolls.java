@@ -34,7 +34,8 @@ final class LongPolls {
     private static final long STREAM_ID = 1;
 
     private final Shared shared;
-    private final Set<CompletableFuture<List<EntryId>>> waiting = ConcurrentHashMap.newKeySet();
+    /** What ends each poll that waits. */
+    private final Set<Runnable> waiting = ConcurrentHashMap.newKeySet();
 
     LongPolls(Shared shared) {
         this.shared = shared;
@@ -62,7 +63,8 @@ final class LongPolls {
                 loop);
         var _ = call.context().log().whenComplete().thenCombine(waited, (_, lingers) -> {
             result.complete(List.of());
-            return loop.schedule(listeners::close, lingers ? LINGER_MILLIS : 0, TimeUnit.MILLISECONDS);
+            var _ = loop.schedule(listeners::close, lingers ? LINGER_MILLIS : 0, TimeUnit.MILLISECONDS);
+            return lingers;
         });
         return waited.thenCompose(waits -> waits ? result : compared)
                 .thenApply(changed -> HttpCall.text(HttpStatus.OK, format(changed)));
@@ -70,14 +72,13 @@ final class LongPolls {
 
     private void await(HttpCall call, CompletableFuture<List<EntryId>> result, long waitMillis) {
         call.context().clearRequestTimeout();
-        waiting.add(result);
-        Future<?> timeout = call.context()
-                .eventLoop()
-                .withoutContext()
-                .schedule(() -> result.complete(List.of()), waitMillis, TimeUnit.MILLISECONDS);
+        Runnable end = () -> result.complete(List.of());
+        waiting.add(end);
+        Future<?> timeout =
+                call.context().eventLoop().withoutContext().schedule(end, waitMillis, TimeUnit.MILLISECONDS);
         var _ = result.whenComplete((_, _) -> {
             timeout.cancel(false);
-            waiting.remove(result);
+            waiting.remove(end);
         });
     }
 
@@ -129,7 +130,7 @@ final class LongPolls {
 
     /** Ends all polls without a change. The next poll fails if this member cannot serve it, which sends the client to another. */
     void endAll() {
-        waiting.forEach(result -> result.complete(List.of()));
+        waiting.forEach(Runnable::run);
     }
 
     void measure(MetricsCollector metrics) {

@@ -135,11 +135,13 @@ final class RpcClient implements AutoCloseable {
     /** Waits for a pushed list of these addresses, and returns the lists before it. */
     List<List<String>> awaitList(String... addresses) {
         List<List<String>> before = new ArrayList<>();
-        for (List<String> list;
-                !(list = hosts(push("NotifySubscriber").path("serviceInfo"))).equals(List.of(addresses)); ) {
+        while (true) {
+            List<String> list = hosts(push("NotifySubscriber").path("serviceInfo"));
+            if (list.equals(List.of(addresses))) {
+                return before;
+            }
             before.add(list);
         }
-        return before;
     }
 
     boolean hasPush() {
