@@ -241,8 +241,8 @@ enum SeededBug {
             FaultGroup.NONE,
             server(
                     "configuration/delivery/ConfigSubscriberState",
-                    "if (!lagged) {\n                waiting",
-                    "if (!lagged && revision % 50 != 7) {\n                waiting"));
+                    "if (!lagged && !onlyReceives()) {",
+                    "if (!lagged && !onlyReceives() && revision % 50 != 7) {"));
 
     private final boolean lyingSyncs;
     private final int minSeconds;
