@@ -17,12 +17,14 @@ import dev.store.server.kernel.records.ChangeFanOut;
 import dev.store.server.kernel.records.SubscriberIndex;
 import java.lang.ref.WeakReference;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -39,6 +41,7 @@ final class ServiceLists implements ServiceDirectory.ChangeListener {
     private final ServiceDirectory services;
     private final Executor executor;
     private final ChangeFanOut<ServiceId.Key, Subscriber> subscribers;
+    private final PushPacer pacer;
     private final Cache<Selection, Cached> cache = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumWeight(
@@ -94,11 +97,13 @@ final class ServiceLists implements ServiceDirectory.ChangeListener {
 
     private record Cached(WeakReference<ResolvedService> source, CompletableFuture<Encoded> hosts) {
         int bytes() {
-            return 2_000
-                    + (hosts.state() == Future.State.SUCCESS
-                            ? hosts.resultNow().json().size()
-                            : 0);
+            return 2_000 + size(hosts);
         }
+    }
+
+    /** The size of a list; 0 until it is encoded. */
+    private static int size(CompletableFuture<Encoded> hosts) {
+        return hosts.state() == Future.State.SUCCESS ? hosts.resultNow().json().size() : 0;
     }
 
     /** A page of the names in a group, and the number of all of them. */
@@ -109,6 +114,9 @@ final class ServiceLists implements ServiceDirectory.ChangeListener {
         this.services = services;
         this.executor = backend.context().threads().watches();
         this.subscribers = new ChangeFanOut<>(executor, this::dispatch, this::wakeAll);
+        this.pacer = new PushPacer(
+                millis -> CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, executor),
+                subscribers::changed);
         services.addListener(this);
     }
 
@@ -216,13 +224,18 @@ final class ServiceLists implements ServiceDirectory.ChangeListener {
 
     /** Encodes here, so that the event loops find the list ready. */
     private void dispatch(ServiceId.Key key) {
-        Set<Selection> encoded = new HashSet<>();
+        if (pacer.defers(key)) {
+            return;
+        }
+        Map<Selection, CompletableFuture<Encoded>> lists = new HashMap<>();
+        long bytes = 0;
         for (Subscriber subscriber : subscribers.subscribers(key)) {
-            if (encoded.add(subscriber.selection())) {
-                var _ = hosts(subscriber.selection(), Runnable::run);
-            }
+            CompletableFuture<Encoded> hosts =
+                    lists.computeIfAbsent(subscriber.selection(), selection -> hosts(selection, Runnable::run));
+            bytes += size(hosts);
             subscriber.wake();
         }
+        pacer.pushed(key, bytes);
     }
 
     private void wakeAll() {

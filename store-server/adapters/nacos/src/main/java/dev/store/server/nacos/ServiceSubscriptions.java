@@ -112,6 +112,8 @@ final class ServiceSubscriptions {
         private @Nullable Future<?> firstPush;
         /** A list that was still being encoded when the stream asked for it. */
         private @Nullable CompletableFuture<ServiceLists.Encoded> awaited;
+        /** Whether the subscription was woken after it last asked for a list. */
+        private volatile boolean outdated;
 
         private boolean closed;
 
@@ -140,6 +142,7 @@ final class ServiceSubscriptions {
 
         @Override
         public void wake() {
+            outdated = true;
             connection.push(this);
         }
 
@@ -187,20 +190,25 @@ final class ServiceSubscriptions {
 
         /** The next list; null if it is not ready. An awaited list is used even if it is outdated, or constant change would starve the client. */
         private ServiceLists.@Nullable Encoded take() {
-            CompletableFuture<ServiceLists.Encoded> hosts =
-                    awaited == null ? shared.lists().hosts(selection) : awaited;
-            if (!hosts.isDone()) {
-                if (awaited == null) {
-                    awaited = hosts;
-                    var _ = hosts.whenComplete((_, _) -> wake());
+            if (awaited == null) {
+                if (!outdated) {
+                    return null;
                 }
+                outdated = false;
+                awaited = shared.lists().hosts(selection);
+                if (!awaited.isDone()) {
+                    var _ = awaited.whenComplete((_, _) -> connection.push(this));
+                    return null;
+                }
+            } else if (!awaited.isDone()) {
                 return null;
             }
-            if (awaited != null) {
-                awaited = null;
-                wake();
+            ServiceLists.Encoded hosts = awaited.join();
+            awaited = null;
+            if (outdated) {
+                connection.push(this);
             }
-            return hosts.join();
+            return hosts;
         }
 
         private void cancelFirstPush() {

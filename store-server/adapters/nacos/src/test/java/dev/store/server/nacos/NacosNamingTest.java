@@ -18,6 +18,7 @@ import dev.store.server.testing.DiscoveryCalls;
 import dev.store.server.testing.TestCluster;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -84,6 +85,24 @@ class NacosNamingTest extends NacosNode {
 
             provider.ok("Instance", RpcClient.instance("replaced", FIRST).replace("registerI", "deregisterI"));
             caller.awaitList();
+        }
+    }
+
+    @Test
+    void lastOfManyChangesOfALargeServiceIsPushed() {
+        try (RpcClient provider = RpcClient.connect(node());
+                RpcClient caller = RpcClient.connect(node())) {
+            caller.subscribe("large");
+            caller.awaitList();
+
+            String metadata = "'port':80,'metadata':{'methods':'" + "m,".repeat(3_000) + "'}";
+            String[] instances = IntStream.range(10, 70)
+                    .mapToObj(number -> "'ip':'10.0.0." + number + "'," + metadata)
+                    .toArray(String[]::new);
+            provider.ok("BatchInstance", batch("large", instances));
+            provider.register("large", FIRST);
+
+            caller.awaitList("10.0.0.1:80");
         }
     }
 
