@@ -4,13 +4,15 @@ import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.server.kernel.collections.BoundedMap;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Throttles password guessing. After several wrong passwords, further attempts for the same user from the same address
  * are delayed with exponential backoff, up to a few seconds. There is no permanent lockout, and other addresses are not
- * affected.
+ * affected. A repeated wrong password is no guess, so a client that retries with an old one does not delay those with the new one.
  */
 final class LoginThrottle {
     private static final int MAX_TRACKED = 10_000;
@@ -33,8 +35,9 @@ final class LoginThrottle {
      *
      * @param wrong the number of consecutive wrong passwords
      * @param atNanos the time of the last attempt
+     * @param latest the last few wrong attempts
      */
-    private record Failures(int wrong, long atNanos) {
+    private record Failures(int wrong, long atNanos, List<Passwords.Attempt> latest) {
         long waitNanos() {
             if (wrong < FREE_ATTEMPTS) {
                 return 0;
@@ -70,17 +73,32 @@ final class LoginThrottle {
                         null);
             }
             if (before.waitNanos() > 0) {
-                all.put(key, new Failures(before.wrong, now));
+                all.put(key, new Failures(before.wrong, now, before.latest));
             }
         }
     }
 
-    void wrong(String user, String address) {
-        long now = nanos.getAsLong();
+    /** Whether the same password was recently wrong, and the user's own has not changed since. */
+    boolean hasFailed(Passwords.Attempt attempt, String address) {
         synchronized (all) {
-            Failures before = all.get(new AttemptKey(user, address));
-            int wrong = before == null || now - before.atNanos > RESET_AFTER_NANOS ? 0 : before.wrong;
-            all.put(new AttemptKey(user, address), new Failures(wrong + 1, now));
+            Failures before = all.get(new AttemptKey(attempt.user(), address));
+            return before != null && before.latest.contains(attempt);
+        }
+    }
+
+    void wrong(Passwords.Attempt attempt, String address) {
+        long now = nanos.getAsLong();
+        AttemptKey key = new AttemptKey(attempt.user(), address);
+        synchronized (all) {
+            Failures before = all.get(key);
+            if (before == null || now - before.atNanos > RESET_AFTER_NANOS) {
+                all.put(key, new Failures(1, now, List.of(attempt)));
+            } else if (!before.latest.contains(attempt)) {
+                List<Passwords.Attempt> latest = Stream.concat(Stream.of(attempt), before.latest.stream())
+                        .limit(FREE_ATTEMPTS)
+                        .toList();
+                all.put(key, new Failures(before.wrong + 1, now, latest));
+            }
         }
     }
 

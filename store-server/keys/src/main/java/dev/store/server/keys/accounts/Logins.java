@@ -96,19 +96,22 @@ public final class Logins {
             // No user or password is this long, and the throttle must not store large names.
             throw wrongCredentials();
         }
-        throttle.begin(user, address);
         ContextPropagator propagator = new ContextPropagator();
-        return accounts.read(view -> passwordHash(view, user))
-                .thenCompose(stored -> accounts.passwords()
-                        .verify(user, password, stored)
-                        .thenCompose(propagator.wrap(right -> {
-                            if (!right) {
-                                throttle.wrong(user, address);
-                                throw wrongCredentials();
-                            }
-                            throttle.recordSuccess(user, address);
-                            return CompletableFuture.completedFuture(stored);
-                        })));
+        return accounts.read(view -> passwordHash(view, user)).thenCompose(stored -> {
+            Passwords.Attempt attempt = accounts.passwords().attempt(user, password, stored);
+            if (throttle.hasFailed(attempt, address)) {
+                throw wrongCredentials();
+            }
+            throttle.begin(user, address);
+            return accounts.passwords().verify(user, password, stored).thenCompose(propagator.wrap(right -> {
+                if (!right) {
+                    throttle.wrong(attempt, address);
+                    throw wrongCredentials();
+                }
+                throttle.recordSuccess(user, address);
+                return CompletableFuture.completedFuture(stored);
+            }));
+        });
     }
 
     /** Revokes the login that the caller authenticated with. Does nothing for other kinds of credential. */

@@ -41,7 +41,8 @@ public final class Passwords {
     private final Map<Attempt, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
 
     /** Includes the user, so that sharing a check does not reveal which users have no password hash. */
-    private record Attempt(String user, String stored, ByteString passwordDigest) {}
+    /** Identifies a check. Equal attempts have the same result. */
+    record Attempt(String user, String stored, ByteString passwordDigest) {}
 
     Passwords() {
         threads.allowCoreThreadTimeOut(true);
@@ -62,9 +63,13 @@ public final class Passwords {
         if (!stored.isEmpty() && recent.contains(stored, password)) {
             return CompletableFuture.completedFuture(true);
         }
-        Attempt attempt = new Attempt(user, stored, ByteString.copyFrom(recent.hash(password)));
+        Attempt attempt = attempt(user, password, stored);
         CompletableFuture<Boolean> check = inFlight.computeIfAbsent(attempt, absent -> check(password, stored));
         return check.whenComplete((right, failure) -> inFlight.remove(attempt, check));
+    }
+
+    Attempt attempt(String user, String password, String stored) {
+        return new Attempt(user, stored, ByteString.copyFrom(recent.hash(password)));
     }
 
     private CompletableFuture<Boolean> check(String password, String stored) {

@@ -221,12 +221,25 @@ class AccessServiceTest extends OneSecuredNode {
     }
 
     @Test
+    void aClientThatRepeatsAnOldPasswordDoesNotDelayTheRightOne() {
+        access().changeUser(user(name()));
+        LoginRequest old =
+                LoginRequest.newBuilder().setUser(name()).setPassword("old").build();
+        for (int i = 0; i < 10; i++) {
+            assertRefused(ErrorCode.UNAUTHENTICATED, () -> access("").login(old));
+        }
+
+        assertThat(login(name())).isNotEmpty();
+    }
+
+    @Test
     void wrongPasswordsInARowMakeTheNextTryWait() {
         access().changeUser(user(name()));
         LoginRequest wrong =
                 LoginRequest.newBuilder().setUser(name()).setPassword("wrong").build();
         for (int i = 0; i < 3; i++) {
-            assertRefused(ErrorCode.UNAUTHENTICATED, () -> access("").login(wrong));
+            LoginRequest guess = wrong.toBuilder().setPassword("guess " + i).build();
+            assertRefused(ErrorCode.UNAUTHENTICATED, () -> access("").login(guess));
         }
 
         assertThat(catchThrowable(() -> access("").login(wrong)))

@@ -3,6 +3,7 @@ package dev.store.server.keys.accounts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.google.protobuf.ByteString;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
 class LoginThrottleTest {
     private final AtomicLong nanos = new AtomicLong();
     private final LoginThrottle throttle = new LoginThrottle(nanos::get);
+    private int guesses;
 
     @Test
     void eachWrongPasswordMakesTheNextTryWaitLongerUpToSomeSeconds() {
@@ -56,9 +58,25 @@ class LoginThrottleTest {
         assertThat(waitMs("alice", "a")).isZero();
     }
 
+    @Test
+    void aRepeatedPasswordCountsOnceUntilTheUsersOwnChanges() {
+        for (int i = 0; i < 5; i++) {
+            throttle.wrong(attempt("old", "stored"), "a");
+        }
+
+        assertThat(waitMs("alice", "a")).isZero();
+        assertThat(throttle.hasFailed(attempt("old", "stored"), "a")).isTrue();
+        assertThat(throttle.hasFailed(attempt("old", "changed"), "a")).isFalse();
+        assertThat(throttle.hasFailed(attempt("other", "stored"), "a")).isFalse();
+    }
+
+    private static Passwords.Attempt attempt(String password, String stored) {
+        return new Passwords.Attempt("alice", stored, ByteString.copyFromUtf8(password));
+    }
+
     private void wrong(int times) {
         for (int i = 0; i < times; i++) {
-            throttle.wrong("alice", "a");
+            throttle.wrong(attempt("guess " + guesses++, "stored"), "a");
         }
     }
 

@@ -362,7 +362,7 @@ class EtcdAuthIT {
         both.differs(comparison, "etcd-login-delay", side -> {
             List<JsonObject> attempts = new ArrayList<>();
             while (attempts.size() < 10 && attempts.stream().distinct().count() < 2) {
-                attempts.add(side.logIn("empty", "wrong"));
+                attempts.add(side.logIn("empty", "wrong" + attempts.size()));
             }
             return attempts;
         });
