@@ -1,6 +1,7 @@
 package dev.store.cli.migration;
 
 import com.google.protobuf.ByteString;
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.Sha256;
@@ -156,10 +157,12 @@ final class ConfigCopy {
         unlessChanged(() -> client.unary(ConfigGrpc.getPublishMethod(), request));
     }
 
+    /** The applications on Nacos already have the content, even if it is empty. */
     private ConfigPublishRequest.Builder publication(NacosEntry entry, ConfigDraft draft) {
         return ConfigPublishRequest.newBuilder()
                 .setNamespace(namespace)
                 .addDrafts(draft)
+                .addAllow(Harm.EMPTY_CONTENT.id())
                 .setAuthor(NacosStamp.AUTHOR)
                 .setComment(entry.stamp().comment());
     }

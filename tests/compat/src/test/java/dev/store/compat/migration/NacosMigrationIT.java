@@ -137,6 +137,17 @@ class NacosMigrationIT {
     }
 
     @Test
+    void anEntryThatBecomesEmptyIsCopied() {
+        nacos.put("g/rules", "[1]", "type", "json");
+        migrate(0, "");
+        nacos.put("g/rules", "[]", "type", "json");
+
+        migrate(0, "");
+
+        assertThat(store(0, "config get g/rules")).startsWith("[]");
+    }
+
+    @Test
     void whatCannotBeCopiedNeedsConsent() {
         fill(2);
         nacos.setBeta("g/1", true);

@@ -2,6 +2,7 @@ package dev.store.server.nacos;
 
 import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
+import dev.store.api.configuration.Harm;
 import dev.store.api.error.ErrorCode;
 import dev.store.api.error.StoreException;
 import dev.store.api.internal.Sha256;
@@ -23,10 +24,13 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes and deletes entries. A beta is a canary release that selects addresses, and a tag is one that selects a label. */
 final class ConfigWrites {
+    private static final Pattern EMPTY_COLLECTION = Pattern.compile("\\s*+(\\[\\s*+]|\\{\\s*+})\\s*+");
+
     private final Backend backend;
     private final ConfigReads reads;
 
@@ -97,9 +101,17 @@ final class ConfigWrites {
         ConfigPublishRequest.Builder request = ConfigPublishRequest.newBuilder()
                 .setNamespace(state.name().namespace())
                 .addDrafts(draft)
+                .addAllAllow(allowed(draft))
                 .setAuthor(author);
         return backend.once(operation -> sender.call(
                 ConfigGrpc.getPublishMethod(), request.setOperation(operation).build()));
+    }
+
+    /** A client cannot allow a harm, and Sentinel removes its last rule by publishing an empty list. */
+    private static List<String> allowed(ConfigDraft draft) {
+        return EMPTY_COLLECTION.matcher(draft.getContent().toStringUtf8()).matches()
+                ? List.of(Harm.EMPTY_CONTENT.id())
+                : List.of();
     }
 
     private static ByteString checksum(ByteString content) {
@@ -118,6 +130,7 @@ final class ConfigWrites {
         ConfigStartGrayRequest.Builder request = ConfigStartGrayRequest.newBuilder()
                 .setNamespace(state.name().namespace())
                 .setDraft(draft)
+                .addAllAllow(allowed(draft))
                 .setRule(rule)
                 .setAuthor(author)
                 .setExpectedGrayVersion(state.record().getGrayVersion());

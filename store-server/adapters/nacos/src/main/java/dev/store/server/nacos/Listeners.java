@@ -150,6 +150,16 @@ final class Listeners {
         return listener != null && !Objects.equals(listener.clientMd5, listener.targetMd5);
     }
 
+    /** Notes that the client has fetched what it was told to. The Python client does not confirm that until its next full comparison. */
+    void fetched(EntryId id, ConfigReads.@Nullable Found found) {
+        Listener listener = listeners.get(id);
+        long number = found == null ? 0 : found.loaded().entry().getVersion();
+        if (listener != null && listener.announced == number) {
+            listener.entry.received(number);
+            listener.clientMd5 = listener.targetMd5;
+        }
+    }
+
     Stream<Permit> permits() {
         return listeners.values().stream().map(listener -> listener.permit);
     }

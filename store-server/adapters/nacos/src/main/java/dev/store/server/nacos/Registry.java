@@ -21,6 +21,7 @@ import dev.store.api.v1.TcpCheck;
 import dev.store.api.v1.UpdateCheckRequest;
 import dev.store.api.v1.UpdateInstanceRequest;
 import dev.store.raft.access.RequiredPermission;
+import dev.store.raft.v1.OverrideRecord;
 import dev.store.server.discovery.directory.Instances;
 import dev.store.server.discovery.request.ActiveCheckValidator;
 import dev.store.server.discovery.request.ChecksSettings;
@@ -200,14 +201,11 @@ final class Registry {
                         .toList()));
     }
 
-    /** Changes an instance as an operator. As in Nacos, a request with a weight also enables the instance, unless it says otherwise. */
+    /** Changes an instance as an operator. As in Nacos, a weight also enables the instance, but it ends no drain from another interface. */
     CompletableFuture<?> update(Sender sender, InstanceForm form) {
         UpdateInstanceRequest.Builder change = UpdateInstanceRequest.newBuilder()
                 .setNamespace(form.service().key().namespace())
                 .putAllMetadata(form.metadata());
-        if (form.hasEnabled() || form.fields().has("weight")) {
-            change.setDraining(!form.isEnabled() || form.weight() == 0);
-        }
         if (form.fields().has("weight") && form.weight() > 0) {
             change.setWeight(InstanceForm.scaled(form.weight()))
                     .putAdapterFields(InstanceForm.WEIGHT, Double.toString(form.weight()))
@@ -218,10 +216,22 @@ final class Registry {
         }
         return find(sender, form, form.service().toWrite()).thenCompose(found -> {
             Instance instance = found.orElseThrow(() -> notFound(form)).getInstance();
+            if (form.hasEnabled() || (form.fields().has("weight") && !isDrainedElsewhere(form.service(), instance))) {
+                change.setDraining(!form.isEnabled() || form.weight() == 0);
+            }
             UpdateInstanceRequest request =
                     change.setRef(Instances.ref(instance)).build();
             return backend.hold(() -> sender.call(DiscoveryGrpc.getUpdateInstanceMethod(), request));
         });
+    }
+
+    private boolean isDrainedElsewhere(ServiceId service, Instance instance) {
+        OverrideRecord override = view.overrides()
+                .get(service.key().namespace(), InstanceKey.of(instance))
+                .value();
+        return override.getSettings().getDraining()
+                ? !override.getDrainedBy().toStringUtf8().equals(Backend.VIA)
+                : instance.getDraining() && !instance.containsAdapterFields(InstanceForm.CLUSTER);
     }
 
     static StoreException notFound(InstanceForm form) {

@@ -5,6 +5,7 @@ import dev.store.server.kernel.admission.WorkClass;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -50,15 +51,20 @@ final class RpcRequests {
     private CompletableFuture<ByteString> query(Call call) {
         EntryId id = EntryId.of(settings, call.body());
         boolean announced = call.connection().listeners().awaitsFetch(id);
-        return shared.reads()
+        CompletableFuture<Optional<ConfigReads.Found>> read = shared.reads()
                 .query(
                         call.sender(),
                         id,
                         call.connection().client(),
                         call.body().text("tag"),
-                        announced)
-                .thenApply(found -> found.map(one -> one.writeTo(Payloads.success()))
-                        .orElseGet(() -> Payloads.failure(Payloads.CONFIG_NOT_FOUND, "the entry does not exist")));
+                        announced);
+        if (announced) {
+            var _ = read.thenAcceptAsync(
+                    found -> call.connection().listeners().fetched(id, found.orElse(null)),
+                    call.connection().loop());
+        }
+        return read.thenApply(found -> found.map(one -> one.writeTo(Payloads.success()))
+                .orElseGet(() -> Payloads.failure(Payloads.CONFIG_NOT_FOUND, "the entry does not exist")));
     }
 
     private CompletableFuture<ByteString> publish(Call call) {

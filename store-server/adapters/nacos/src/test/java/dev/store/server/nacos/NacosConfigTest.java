@@ -184,6 +184,33 @@ class NacosConfigTest extends NacosNode {
     }
 
     @Test
+    void stagedReleasePassesIfAListenerFetchesWithoutListeningAgain() {
+        try (RpcClient python = application("fetching", "10.3.0.1")) {
+            String md5 = python.query("fetching").path("md5").asString();
+            long release = release("fetching", 200);
+
+            python.push("ConfigChangeNotify");
+            assertThat(python.listen("fetching", md5)).isTrue();
+            assertThat(python.content("fetching")).isEqualTo("new");
+
+            await("the release", () -> status(release).getState() == ConfigRelease.State.STATE_RELEASED);
+        }
+    }
+
+    @Test
+    void lastRuleCanBeRemovedButOtherEmptyContentIsRefused() {
+        try (RpcClient client = RpcClient.connect(node())) {
+            String type = ",'additionMap':{'type':'json'}";
+            client.ok("ConfigPublish", entry("rules", "'content':'[1]'" + type));
+
+            client.fails(400, "ConfigPublish", entry("rules", "'content':'null'" + type));
+            client.ok("ConfigPublish", entry("rules", "'content':'[ ]'" + type));
+
+            assertThat(client.content("rules")).isEqualTo("[ ]");
+        }
+    }
+
+    @Test
     void stagedReleaseIsAbortedIfTheInstanceOfAListenerFails() {
         try (RpcClient client = application("failing", "10.2.0.1")) {
             long release = release("failing", 60_000);

@@ -160,6 +160,31 @@ class NacosNamingTest extends NacosNode {
     }
 
     @Test
+    void weightEndsOnlyADrainThatWasSetThroughNacos() {
+        String update = "v1/ns/instance?serviceName=warming&ip=10.0.0.1&port=80&";
+        try (RpcClient client = RpcClient.connect(node())) {
+            client.register("warming", FIRST);
+            http().ok("PUT", update + "weight=0");
+            assertThat(ids(resolve(node(), "warming"))).isEmpty();
+            http().ok("PUT", update + "weight=1");
+            Instance instance = only(resolve(node(), "warming")).getInstance();
+
+            var _ = node().discovery()
+                    .updateInstance(UpdateInstanceRequest.newBuilder()
+                            .setRef(Instances.ref(instance))
+                            .setDraining(true)
+                            .build());
+            http().ok("PUT", update + "weight=0");
+            http().ok("PUT", update + "weight=2");
+            assertThat(ids(resolve(node(), "warming"))).isEmpty();
+
+            http().ok("PUT", update + "enabled=true");
+            assertThat(only(resolve(node(), "warming")).getInstance().getWeight())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
     void instanceThatAnOperatorHasEnabledStaysSoAfterAReconnection() {
         try (RpcClient old = RpcClient.connect(node());
                 RpcClient next = RpcClient.connect(node())) {
