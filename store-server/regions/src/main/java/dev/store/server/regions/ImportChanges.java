@@ -46,11 +46,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Changes what the namespaces import. Everything is checked before the first write. The methods block. */
 record ImportChanges(RegionContext context, SourceClients sources) {
 
+    private static final int ATTEMPTS = 5;
     private static final Duration AGREEMENT = Duration.ofMinutes(10);
     private static final String METHOD = RegionsGrpc.getImportMethod().getFullMethodName();
 
@@ -59,7 +61,27 @@ record ImportChanges(RegionContext context, SourceClients sources) {
         return context.fresh().join();
     }
 
+    /**
+     * Repeats a change that makes all its checks anew and writes once. It can conflict without any other operator, because the regions
+     * update a group's home in the background.
+     */
+    private static <T> T repeated(Supplier<T> change) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return change.get();
+            } catch (StoreException e) {
+                if (e.code() != ErrorCode.VERSION_CONFLICT || attempt == ATTEMPTS) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     RegionImportResponse add(Caller caller, RegionImportRequest request) {
+        return repeated(() -> tryAdd(caller, request));
+    }
+
+    private RegionImportResponse tryAdd(Caller caller, RegionImportRequest request) {
         ImportId id = new ImportId(caller.namespace(), RegionNames.region("region", request.getRegion()));
         RegionSelection added = Selections.validated(request.getSelection());
         if (Selections.isEmpty(added)) {
@@ -315,6 +337,10 @@ record ImportChanges(RegionContext context, SourceClients sources) {
     }
 
     RegionDetachResponse detach(Caller caller, RegionDetachRequest request) {
+        return repeated(() -> tryDetach(caller, request));
+    }
+
+    private RegionDetachResponse tryDetach(Caller caller, RegionDetachRequest request) {
         ImportId id = new ImportId(caller.namespace(), RegionNames.region("region", request.getRegion()));
         RegionSelection removed = Selections.validated(request.getSelection());
         begin();

@@ -32,6 +32,7 @@ import dev.store.api.v1.ReviewGrpc;
 import dev.store.api.v1.ReviewRuleRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
@@ -260,6 +261,22 @@ class CopiedGroupsTest extends TwoRegions {
         eu.awaitCurrent(us);
 
         assertThat(eu.entries()).containsEntry("shared/a", "a: 1");
+    }
+
+    @Test
+    void importsAtTheSameMomentAllTakeEffect() {
+        List<String> names = List.of("first", "second", "third");
+        names.forEach(group -> us.publish(group + "/a", "a: 1"));
+
+        names.stream()
+                .map(group -> eu.importRequest(us, groups(group)).build())
+                .map(request ->
+                        CompletableFuture.runAsync(() -> eu.regions().import_(request), Thread::startVirtualThread))
+                .toList()
+                .forEach(CompletableFuture::join);
+        eu.awaitCurrent(us);
+
+        assertThat(eu.entries()).containsOnlyKeys("first/a", "second/a", "third/a");
     }
 
     /** hashicorp/consul#7817 */
