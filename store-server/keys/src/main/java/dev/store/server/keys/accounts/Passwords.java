@@ -41,7 +41,6 @@ public final class Passwords {
     private final Map<Attempt, CompletableFuture<Boolean>> inFlight = new ConcurrentHashMap<>();
 
     /** Includes the user, so that sharing a check does not reveal which users have no password hash. */
-    /** Identifies a check. Equal attempts have the same result. */
     record Attempt(String user, String stored, ByteString passwordDigest) {}
 
     Passwords() {
