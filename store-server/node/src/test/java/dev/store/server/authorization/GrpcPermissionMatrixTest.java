@@ -24,9 +24,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Tests that each gRPC method allows exactly the callers that {@link PermissionMatrix} lists. */
 @Tag("slow")
+@Timeout(300)
 class GrpcPermissionMatrixTest extends OneNode {
     private static final int TIMEOUT_SECONDS = 30;
 

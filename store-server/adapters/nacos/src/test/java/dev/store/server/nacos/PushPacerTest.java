@@ -24,7 +24,7 @@ class PushPacerTest {
         assertThat(pacer.defers(USERS)).isFalse();
         assertThat(resumed).isEmpty();
 
-        timers.get(100L).run();
+        endPauseOf(100);
         assertThat(resumed).containsExactly(ORDERS);
         assertThat(pacer.defers(ORDERS)).isFalse();
     }
@@ -33,7 +33,7 @@ class PushPacerTest {
     void pauseIsAtMostHalfASecondAndEndsWithoutAPushIfNothingHasChanged() {
         pacer.pushed(ORDERS, 10_000_000_000L);
 
-        timers.get(500L).run();
+        endPauseOf(500);
         assertThat(resumed).isEmpty();
         assertThat(pacer.defers(ORDERS)).isFalse();
     }
@@ -44,5 +44,10 @@ class PushPacerTest {
 
         assertThat(pacer.defers(ORDERS)).isFalse();
         assertThat(timers).isEmpty();
+    }
+
+    private void endPauseOf(long millis) {
+        assertThat(timers).containsOnlyKeys(millis);
+        timers.values().forEach(Runnable::run);
     }
 }
