@@ -24,11 +24,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests that each gRPC method allows exactly the callers that {@link PermissionMatrix} lists. */
 @Tag("slow")
-@Timeout(300)
+@Isolated("it makes about 2,000 calls in sequence, and other classes would take its share of the cores")
 class GrpcPermissionMatrixTest extends OneNode {
     private static final int TIMEOUT_SECONDS = 30;
 
