@@ -115,6 +115,11 @@
             </goals>
             <configuration>
               <target>
+                <!-- The layout shares picocli with the command line only if both jars are the same. -->
+                <java sourcefile="${project.basedir}/../store-dist/src/build/AddStackMaps.java" fork="true" failonerror="true">
+                  <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  <arg file="${project.build.directory}/dist/lib"/>
+                </java>
                 <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/dist/lib"/>
                 <!-- Hands the finished jars to bin/store. -->
                 <exec executable="bash" dir="${project.basedir}/.." failonerror="true" failifexecutionfails="false">
