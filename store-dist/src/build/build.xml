@@ -29,7 +29,7 @@
       <arg value="${staged}/lib/kubernetes/*"/>
       <arg value="${staged}/lib/cli-templates/*"/>
       <arg value="${staged}/lib/cli-certificates/*"/>
-      <arg value="${staged}/lib/server/{armeria,ratis-thirdparty,s3}-*"/>
+      <arg value="${staged}/lib/server/{armeria,bcprov,jackson-databind,ratis-thirdparty,s3,tink}-*"/>
     </java>
     <chmod dir="${staged}/bin" includes="*" perm="755"/>
 
